@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** {@code assay agent …}: rents out this machine. */
+/** The {@code assay agent} command, with which a provider sells this machine's compute. */
 @Command(
     name = "assay",
     version = AssayVersion.TEXT,
@@ -52,10 +52,10 @@ import tools.jackson.databind.json.JsonMapper;
 public final class AgentCommand {
   static final String DEFAULT_CONFIG = "assay-agent/agent.json";
 
-  /** The drain before a restart is short, because nothing is sold while long answers finish. */
+  /** How long running requests may take before a restart. Short, as nothing is sold meanwhile. */
   private static final Duration RESTART_DRAIN = Duration.ofSeconds(30);
 
-  /** EX_TEMPFAIL of sysexits.h. */
+  /** The exit code that asks systemd for a restart: EX_TEMPFAIL of sysexits.h. */
   private static final int RESTART_STATUS = 75;
 
   private AgentCommand() {}
@@ -86,7 +86,7 @@ public final class AgentCommand {
   }
 
   public static void main(String[] args) {
-    // Only the service warns about its endpoints. Its start resets the levels.
+    // Hide RPC warnings in one-off commands. Starting the service resets the log levels.
     LoggingSystem.get(AgentCommand.class.getClassLoader())
         .setLogLevel(RpcEndpoints.class.getName(), LogLevel.ERROR);
     PrintWriter out = new PrintWriter(System.out, true, UTF_8);
@@ -110,8 +110,9 @@ public final class AgentCommand {
   }
 
   /**
-   * Runs the agent until shutdown or a restart. Announces it once signals stop it gracefully.
+   * Runs the agent until it is shut down or must restart.
    *
+   * @param announce called once the signal handlers for a graceful shutdown are installed
    * @param restart polled for a reason to restart the agent
    * @return whether the agent stopped in order to restart
    */
@@ -144,7 +145,7 @@ public final class AgentCommand {
     }
   }
 
-  /** This machine's GPUs, and what keeps one from being used. */
+  /** Supplies this machine's GPUs, and reports any driver problem that makes a GPU unusable. */
   private record WatchedGpus(DriverWatch watch) implements AgentConfiguration.GpuSource {
     @Override
     public Gpu open() {
@@ -221,7 +222,7 @@ public final class AgentCommand {
             return 0;
           }
         }
-        // A new process also gets the driver's current libraries, and the unit's ExecStartPre.
+        // Under systemd, exit instead: a new process loads current drivers and reruns ExecStartPre.
         if (Long.toString(ProcessHandle.current().pid())
             .equals(System.getenv("SYSTEMD_EXEC_PID"))) {
           return RESTART_STATUS;

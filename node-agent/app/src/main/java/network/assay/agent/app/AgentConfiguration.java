@@ -84,7 +84,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Wires the agent. Unconfigured beans are null. Spring closes the beans in reverse order. */
+/** Wires the agent. A bean is null if its feature is off. Spring closes beans in reverse order. */
 @Configuration(proxyBeanMethods = false)
 class AgentConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(AgentConfiguration.class);
@@ -333,7 +333,7 @@ class AgentConfiguration {
     return new SalesGate(sender::gas, settings.dataFolder(), settings.offer().concurrentMax());
   }
 
-  /** The committee can rotate while the agent runs. */
+  /** Keeps the oracles' endpoints current, because the committee can change at any time. */
   @Bean
   FollowedSetting<Map<Address, Endpoint>> followedOracles(
       OracleBook book,
@@ -429,7 +429,7 @@ class AgentConfiguration {
         () -> challenges.map(ChallengeLoop::standing).orElse("challenges are not answered"));
   }
 
-  /** Depends on {@code AgentService}, because that registers the device first. */
+  /** Starts serving sessions. It depends on {@code AgentService}, which registers the device. */
   @Bean
   @Nullable SessionLoop sessions(
       LoadedAgent config,

@@ -121,10 +121,11 @@ final class AgentContainers {
    * The settings for rentals.
    *
    * @param store the coordinator's URL, where volumes are kept
-   * @param reserveS the stake for this many seconds of rent is kept for wallets that have paid
+   * @param reserveS reserves enough stake for this many seconds of rent, for paying consumers only
    * @param outageS how long a rental may run unpaid while the coordinator is unreachable
-   * @param interruptible whether idle capacity is rented at half the price until it is ordered
-   * @param noticeS how long an interruptible rental keeps running after that order
+   * @param interruptible whether idle capacity is rented at half price until a full-price job needs
+   *     it
+   * @param noticeS how long an interruptible rental keeps running after such a job arrives
    * @param services whether the coordinator may serve a rental's port at an HTTPS address
    * @param clusters whether a rental may be a node of a cluster
    */
@@ -228,7 +229,7 @@ final class AgentContainers {
     return pods;
   }
 
-  /** Offers announce the pool's size, so it holds only as many GPUs as a pod can get. */
+  /** Shrinks the pool to the number of GPUs that one pod can get, since offers state its size. */
   private static GpuPool schedulable(GpuPool pool, Sandbox pods, ContainerLimits most) {
     List<GpuPool.Card> cards = pool.cards();
     while (!cards.isEmpty()) {

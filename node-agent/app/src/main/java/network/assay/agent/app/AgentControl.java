@@ -13,7 +13,7 @@ interface AgentControl {
   /** Stops or resumes accepting jobs. Running jobs are finished in either case. */
   void drain(boolean on);
 
-  /** Drains the agent, and ends its rentals at this time. */
+  /** Stops accepting jobs, and schedules the running rentals to end at the given time. */
   void endRentalsAt(Instant end);
 
   List<OfferLine> offers();

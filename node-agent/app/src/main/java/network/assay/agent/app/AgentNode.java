@@ -52,9 +52,7 @@ public final class AgentNode implements AutoCloseable {
   }
 
   /**
-   * Starts an agent whose inference engines the caller opens.
-   *
-   * @param engines replaces {@link #openEngine}
+   * Starts an agent with a custom factory for inference engines, instead of {@link #openEngine}.
    */
   public static AgentNode start(
       LoadedAgent config,
@@ -63,7 +61,7 @@ public final class AgentNode implements AutoCloseable {
     return start(config, config.settings()::oracleEndpoints, ports, engines, GpuDiscovery::open);
   }
 
-  /** Starts an agent with other GPUs than this machine's. */
+  /** Starts an agent that uses the given GPUs instead of discovering this machine's GPUs. */
   public static AgentNode startOn(Gpu gpu, LoadedAgent config) {
     return start(
         config,
@@ -103,7 +101,7 @@ public final class AgentNode implements AutoCloseable {
     return new AgentNode(application.run());
   }
 
-  /** Opens and qualifies the model's engine. */
+  /** Opens an inference engine for the model, and tests that its output is accurate enough. */
   public static Engine openEngine(LocalModel model, EngineOptions options) {
     return Engines.qualified(model, options);
   }
@@ -126,7 +124,7 @@ public final class AgentNode implements AutoCloseable {
     return context.getBean(Tee.class);
   }
 
-  /** Withdraws all offers, and waits for the running answers. Jobs and rentals go on meanwhile. */
+  /** Withdraws all offers and waits for running inference requests. Jobs and rentals continue. */
   public void drain(Duration timeout) throws InterruptedException {
     context.getBean(SalesGate.class).closeForShutdown();
     for (InferenceService inference : context.getBeanProvider(InferenceService.class)) {

@@ -95,7 +95,7 @@ final class AgentService implements AgentControl, AutoCloseable {
    * Stakes, registers the device and starts the job loop.
    *
    * @param wrap lets the caller wrap or replace the ports
-   * @param bucketS the length of a bucket, from the market's parameters
+   * @param bucketS the length of the market's payout periods, at whose ends pay becomes claimable
    * @param challenge describes the result of the last GPU challenge
    */
   static AgentService start(
@@ -173,7 +173,7 @@ final class AgentService implements AgentControl, AutoCloseable {
     return ports.containers().map(Containers::availability).orElse(Availability.FULL);
   }
 
-  /** Only containers are sold by the second. */
+  /** Returns the capabilities for the per-second offer, which covers only containers. */
   private static List<Bytes32> containerCapabilities(Ports ports) {
     return ports
         .capabilities()
@@ -246,7 +246,8 @@ final class AgentService implements AgentControl, AutoCloseable {
   }
 
   /**
-   * Declines attested jobs while the oracles would reject the TEE. Earlier offers still allow them.
+   * Adds a rule that declines attested jobs while the oracles would reject this TEE's evidence.
+   * Such jobs can still arrive through offers that were published earlier.
    */
   static Ports attestedOnlyIfAccepted(Ports ports) {
     return ports.withAcceptance(ticket ->
@@ -308,7 +309,6 @@ final class AgentService implements AgentControl, AutoCloseable {
     return gpus;
   }
 
-  /** The ports as the caller has wrapped them. */
   Ports ports() {
     return ports;
   }

@@ -73,14 +73,14 @@ public record AgentSettings(
   public record ChallengeSettings(
       @DefaultValue("auto") String engine, @DefaultValue("0") int card) {}
 
-  /** Where the coordinator listens ({@code host:port}) and the SHA-256 of its TLS key. */
+  /** The coordinator's address ({@code host:port}) and the SHA-256 hash of its TLS key. */
   public record CoordinatorAt(Optional<String> address, Bytes32 pin) {
     public CoordinatorAt {
       var _ = address.map(Endpoint::parse);
     }
   }
 
-  /** An oracle's signing address and where it listens for agents. */
+  /** An oracle's signing account, and the {@code host:port} at which agents reach the oracle. */
   public record OracleAt(Address oracle, String address) {
     public OracleAt {
       var _ = Endpoint.parse(address);
@@ -156,13 +156,13 @@ public record AgentSettings(
     }
   }
 
-  /** Reads the file and the variables {@code ASSAY_AGENT_*}, but no file that they name. */
+  /** Reads the settings file and {@code ASSAY_AGENT_*} variables, without loading any keys. */
   static AgentSettings read(Path file, Map<String, String> environment) {
     return ConfigLoader.load(file, environment, AgentSettings.class, ConfigLoader.folderOf(file));
   }
 
   /**
-   * Reads the file, the keys and the address book.
+   * Reads the settings file, and the key files and contract addresses that it refers to.
    *
    * @throws ConfigProblem with a message for the operator
    */

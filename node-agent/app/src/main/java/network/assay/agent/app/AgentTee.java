@@ -108,7 +108,7 @@ public final class AgentTee {
   private static final String DSTACK = "dstack";
   private static final String AZURE = "azure-vtpm";
 
-  /** Azure's attestation key, and every register. */
+  /** The default TPM settings on Azure: its attestation key's handle, and all 24 registers. */
   private static final Tpm AZURE_TPM =
       new Tpm("0x81000003", IntStream.range(0, 24).boxed().toList(), List.of(), Optional.empty());
 
@@ -211,7 +211,7 @@ public final class AgentTee {
     return new AttestingTee(host, at -> simulatedCollateral(host, choice, at), clock, beside);
   }
 
-  /** As in a dstack VM, the quote covers the reports of the GPUs and their switches. */
+  /** Simulates a dstack VM, whose quote also covers the reports of its GPUs and NVSwitches. */
   private static Tee simulatedVm(Choice choice, long chainId, Clock clock, Gpu cards) {
     SimulatedTdx host = simulatedHost(choice, chainId);
     return new DstackTee(host, cards, (_, at) -> simulatedCollateral(host, choice, at), clock);
@@ -284,7 +284,7 @@ public final class AgentTee {
         String version = Rim.parse(item.raw()).version().toLowerCase(Locale.ROOT);
         return item.as(item.kind(), Rim.BY_VERSION + version).forVerifier();
       } catch (AttestException unreadable) {
-        // An oracle cannot parse it either, and will report the RIM as missing.
+        // Keep the original key. Oracles cannot parse this RIM either, and report it as missing.
       }
     }
     return item.forVerifier();

@@ -33,12 +33,11 @@ import tools.jackson.databind.json.JsonMapper;
 final class ControlCommands {
   private static final int ANSWER_BYTES_MAX = 1 << 20;
 
-  /** The status includes reads from the chain, which a hosted endpoint may delay. */
+  /** The timeout is long because the status needs chain reads, which an RPC service may delay. */
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private ControlCommands() {}
 
-  /** Formats an amount in base units from the agent's JSON as dollars. */
   static String dollars(JsonNode baseUnits) {
     return Amounts.dollars(new BigInteger(baseUnits.asString("0")));
   }
@@ -83,12 +82,14 @@ final class ControlCommands {
       return configured;
     }
 
-    /** Sends a GET request for this path and returns the response body. */
     String ask(String path) throws IOException {
       return new String(answer(request(path).build()).body().toArray(), UTF_8);
     }
 
-    /** Like {@code ask}, but explains the 404 of an agent of release 0.4.0 or older. */
+    /**
+     * Like {@code ask}, but throws on an HTTP error. A 404 means an agent of release 0.4.0 or
+     * older.
+     */
     String askNew(String path) throws IOException {
       BoundedHttp.Answer answer = answer(request(path).build());
       if (!answer.isOk()) {

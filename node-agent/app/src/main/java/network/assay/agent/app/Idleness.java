@@ -19,7 +19,6 @@ public record Idleness(String because, List<String> waitsFor) {
     waitsFor = List.copyOf(waitsFor);
   }
 
-  /** Returns the idle state of an agent that sells only inference. */
   static Idleness of(Optional<InferenceStatus> inference) {
     boolean selling =
         inference.stream()

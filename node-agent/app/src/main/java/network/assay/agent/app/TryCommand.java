@@ -118,7 +118,7 @@ final class TryCommand implements Callable<Integer> {
             .orElseThrow(() ->
                 new ConfigProblem(
                     "--engine kubernetes needs --config with an agent.json that has containers.kubernetes."));
-    // A trial writes no evidence, so the CDI names serve as the GPUs' identifiers.
+    // A local test produces no evidence, so CDI device names can replace the GPUs' UUIDs.
     var cards = Cdi.defaults().names().stream().map(name -> new GpuPool.Card(name, name)).toList();
     return Sandboxes.kubernetes(home, cluster, new GpuPool(cards), egress);
   }

@@ -29,8 +29,8 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * A container to try, with its inputs in files of this machine; paths are relative to the
- * specification.
+ * The JSON file that describes a container for {@code assay agent try}. Its inputs are local files,
+ * whose paths are relative to the JSON file.
  *
  * @param folder ignored; files written for 0.1.0 may contain it
  */

@@ -13,7 +13,7 @@ public interface AcceptancePolicy {
    */
   Optional<String> decline(Ticket ticket);
 
-  /** Present while the provider drains the machine. */
+  /** Returns the provider's request to drain this machine of jobs, or empty if there is none. */
   default Optional<Drain> drain() {
     return Optional.empty();
   }
@@ -23,12 +23,11 @@ public interface AcceptancePolicy {
     return Optional.empty();
   }
 
-  /** Whether this accepted rental has no room yet, on a machine with interruptible rentals. */
+  /** Returns whether an accepted rental must wait for interruptible rentals to free resources. */
   default boolean mustWait(long jobId) {
     return false;
   }
 
-  /** Returns a policy that declines no job. */
   static AcceptancePolicy takeAll() {
     return ticket -> Optional.empty();
   }

@@ -95,7 +95,7 @@ public final class Admission {
           durationS,
           offer.durationMinS() + " to " + offer.durationMaxS());
     }
-    // A shift by more than 31 would wrap around and find a bit that nobody offered.
+    // Check the range first: Java wraps shifts above 31, which would test the wrong grade bit.
     if (order.grade() > GRADE_MAX || (offer.grades() & (1 << order.grade())) == 0) {
       return refused("GRADE_NOT_OFFERED", order.grade(), "a bit of " + offer.grades());
     }
@@ -189,8 +189,9 @@ public final class Admission {
   }
 
   /**
-   * Refuses an order whose windows are too short for this chain. A consumer could otherwise take
-   * the result and let the job expire unpaid. Metered jobs have the market's own closing window.
+   * Refuses an order whose run or report window is too short for this chain's block rate. A
+   * consumer could otherwise take the result and let the job expire unpaid. Metered jobs are
+   * exempt, because their market sets the time allowed for closing them.
    */
   public static Result checkWindows(Ticket ticket, Moment now, Policy policy) {
     if (JobIds.isMetered(ticket.jobId())) {

@@ -41,7 +41,7 @@ public record AgentJob(
     boolean containerRemoved,
     long sinceMs) {
 
-  /** Long enough for the usual stop, last voucher and verdict. */
+  /** The time that a metered job normally needs for its stop, last voucher and verdict. */
   private static final long SETTLING_MS = 120_000;
 
   public AgentJob {
@@ -52,12 +52,10 @@ public record AgentJob(
     requests = Collections.unmodifiableSortedMap(new TreeMap<>(requests));
   }
 
-  /** Returns the initial state of a newly admitted job. */
   public static AgentJob admitted(Ticket ticket, Moment now) {
     return restored(ticket, Phase.ASSIGNED, "", Optional.empty(), now);
   }
 
-  /** Returns the state of a job that is restored from the journal. */
   public static AgentJob restored(
       Ticket ticket, Phase phase, String note, Optional<Bytes32> bundleHash, Moment now) {
     return new AgentJob(
@@ -81,7 +79,7 @@ public record AgentJob(
     return ticket.jobId();
   }
 
-  /** Whether a metered job ended here a while ago, and still has neither a verdict nor a refund. */
+  /** Returns whether a metered job ended locally two or more minutes ago, but is still open. */
   public boolean awaitsClose(Moment now) {
     return JobIds.isMetered(jobId())
         && (phase == Phase.FAILING || phase == Phase.COMMITTED)
@@ -126,7 +124,7 @@ public record AgentJob(
     return edit(draft -> draft.acks.put(oracle, ack));
   }
 
-  /** Keeps the first reveal of each oracle. */
+  /** Returns a copy with the oracle's revealed sampling seed, unless it has revealed one before. */
   AgentJob withReveal(Address oracle, Signed<DrawReveal> reveal, Moment now) {
     return edit(draft -> {
       draft.sinceMs = reveals.isEmpty() ? now.monotonicMs() : sinceMs;

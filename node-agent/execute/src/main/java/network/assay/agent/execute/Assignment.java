@@ -15,7 +15,7 @@ import network.assay.contracts.protocol.Signature;
  * @param jobId 64 unsigned bits
  * @param spec exact bytes of the job specification, at most {@link EvidenceBundle#SPEC_BYTES_MAX}
  */
-@SuppressWarnings("ArrayRecordComponent") // equals is written out below
+@SuppressWarnings("ArrayRecordComponent") // equals and hashCode compare the array's content.
 public record Assignment(long jobId, Order order, Signed<Offer> offer, byte[] spec) {
 
   public Assignment {
@@ -34,7 +34,6 @@ public record Assignment(long jobId, Order order, Signed<Offer> offer, byte[] sp
     return spec.clone();
   }
 
-  /** Serializes the assignment for the journal. {@link #decode} is the inverse. */
   public byte[] encode() {
     return Bytes.start()
         .u64(jobId)

@@ -40,7 +40,6 @@ public interface Chain {
     return 0;
   }
 
-  /** Reads the job's state at the latest block. */
   ChainFacts facts(Ticket ticket) throws PortException;
 
   Committee committee(long epoch) throws PortException;
@@ -57,18 +56,18 @@ public interface Chain {
   }
 
   /**
-   * Stops a metered job on chain if it then stays open for at least this long. A stopped job can
-   * lock no further stake.
+   * Stops a metered job on chain, provided that the job remains open for at least {@code seconds}
+   * after the stop. A stopped job cannot lock more of the provider's stake.
    */
   default void stopIfOpenFor(Ticket ticket, long seconds)
       throws PortException, InterruptedException {}
 
-  /** The escrow that the provider's free stake can still secure. */
+  /** Returns the largest further escrow that the provider's unlocked stake can back. */
   default BigInteger escrowCovered() throws PortException {
     throw new PortException("This chain reports no stake.");
   }
 
-  /** The device's open jobs in the RateMarket, sessions included. */
+  /** Returns how much more escrow the provider's unlocked stake can back. */
   default long meteredJobs(Address device) throws PortException {
     return 0;
   }

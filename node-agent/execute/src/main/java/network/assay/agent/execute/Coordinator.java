@@ -30,7 +30,7 @@ public interface Coordinator {
   /**
    * Passes every assignment to the sink until the stream breaks, then throws.
    *
-   * @param asked receives assignments not yet on chain, which wait briefly for {@link #accept}
+   * @param asked receives jobs that are not on chain yet, which the agent may {@link #accept}
    */
   void watch(Consumer<Assignment> sink, Consumer<Assignment> asked)
       throws PortException, InterruptedException;
@@ -77,7 +77,10 @@ public interface Coordinator {
     InputStream from(long offset) throws IOException;
   }
 
-  /** Returns false if the result is refused because the verdict names none, or another one. */
+  /**
+   * Uploads the encrypted result. Returns false if the coordinator refuses it because the job's
+   * verdict names no result or a different result.
+   */
   boolean deliver(long jobId, Signed<WorkCommit> commit, byte[] ciphertext) throws PortException;
 
   /** Returns the consumer's unverified Acceptance of the result, or empty if there is none yet. */
@@ -91,14 +94,14 @@ public interface Coordinator {
   }
 
   /**
-   * Reports a container's run time. Returns the unchecked words and signature of a voucher, or no
-   * bytes.
+   * Reports a container's run time, and returns the consumer's newest voucher, unverified: its
+   * ABI-encoded fields, then its signature. The array is empty if there is no voucher.
    */
   default byte[] voucher(long jobId, long runS) throws PortException {
     return new byte[0];
   }
 
-  /** Opens the connection of a rental. */
+  /** Opens the link through which the coordinator relays a consumer's connections to a rental. */
   default RentalLink rental(long jobId, Bytes32 orderHash) throws PortException {
     throw new PortException("this coordinator has no rentals");
   }

@@ -20,13 +20,11 @@ public record DeviceProfile(
     Eip712Domain committee,
     Markets markets) {
 
-  /** Creates a profile for a deployment that has only the fixed-price market. */
   public DeviceProfile(
       Address device, Address provider, Eip712Domain market, Eip712Domain committee) {
     this(device, provider, market, committee, Markets.onlyFixed(market));
   }
 
-  /** Creates a profile for a deployment with the fixed-price and, optionally, the rate market. */
   public static DeviceProfile in(
       Markets markets, Eip712Domain committee, Address device, Address provider) {
     return new DeviceProfile(device, provider, markets.fixed(), committee, markets);

@@ -15,7 +15,7 @@ public interface DeviceReports {
    * @param report the SPDM request as it was sent, and the GPU's signed response
    * @param chain the GPU's certificates in PEM, leaf first
    */
-  @SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
+  @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
   record Report(byte[] report, byte[] chain) {}
 
   /**
@@ -36,7 +36,7 @@ public interface DeviceReports {
     return List.of();
   }
 
-  /** Fails if the host can read GPU memory, as in DevTools mode, which still gives reports. */
+  /** Throws if the host can read GPU memory. GPUs in DevTools mode allow that, yet still attest. */
   default void requireProtectedMemory() throws PortException {
     throw new PortException("The GPU's driver does not state its confidential mode.");
   }

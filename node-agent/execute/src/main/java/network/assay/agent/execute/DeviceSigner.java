@@ -29,7 +29,6 @@ public final class DeviceSigner {
   private final Markets markets;
   private final SignOnce memory;
 
-  /** Creates a signer for a deployment that has only the fixed-price market. */
   public DeviceSigner(Secp256k1.PrivateKey key, Eip712Domain market, SignOnce memory) {
     this(key, Markets.onlyFixed(market), memory);
   }
@@ -69,12 +68,12 @@ public final class DeviceSigner {
     return once("TelemetryBatch/" + JobIds.text(message.jobId()) + "/" + message.seq(), message);
   }
 
-  /** Signs an opening. A job may have several, because each new reveal adds to the sample. */
+  /** Signs an opening. A job may have several, because each oracle's seed extends the sample. */
   public Signed<Opening> opening(Opening message) {
     return sign(message);
   }
 
-  /** Vouches for the SSH host key of a rental. */
+  /** Signs a rental's SSH host key, so that the consumer can authenticate the machine. */
   public Signature hostKey(Bytes32 orderHash, String hostKey) {
     return key.sign(RentalTerms.hostKeyDigest(orderHash, hostKey));
   }
@@ -92,7 +91,10 @@ public final class DeviceSigner {
     return sign(new AgentHello(device(), timestampMs, nonce));
   }
 
-  /** Signs a GPU challenge's commitment. A second one for a slot would only void the answer. */
+  /**
+   * Signs the commitment to a GPU challenge's answer. It is not recorded first, because a second
+   * commitment for the same challenge would only invalidate the answer.
+   */
   public Signed<ChallengeCommit> challenge(ChallengeCommit message) {
     return sign(message);
   }

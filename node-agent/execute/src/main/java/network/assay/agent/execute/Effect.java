@@ -35,7 +35,7 @@ public sealed interface Effect {
     }
   }
 
-  /** Write the nonces to the journal, which fixes section 11 of the bundle. */
+  /** Write the oracles' nonces to the journal. Section 11 of the bundle is final from then on. */
   record FixNonces() implements Effect {}
 
   /** Run the job while recording telemetry, sign the WorkCommit and assemble the bundle. */
@@ -50,7 +50,7 @@ public sealed interface Effect {
   /** Give the job up if its consumer has stopped it, which frees the machine and the escrow. */
   record CheckStop() implements Effect {}
 
-  /** Redeem the newest voucher if it adds more than this many seconds. */
+  /** Redeem the newest voucher if it pays for more than {@code aboveS} unredeemed seconds. */
   record RedeemVoucher(long aboveS) implements Effect {}
 
   /** Upload the bundle to one oracle. */
@@ -77,7 +77,7 @@ public sealed interface Effect {
     }
   }
 
-  /** Ask one oracle which samples it has no opening for. */
+  /** Ask one oracle for which random samples it has not yet received the values and proofs. */
   record AskUnopened(Address oracle) implements Effect {
     @Override
     public String key() {
@@ -85,7 +85,7 @@ public sealed interface Effect {
     }
   }
 
-  /** Open the samples of these seeds to the oracle that asked for them. */
+  /** Send one oracle the values and Merkle proofs for the samples that these seeds select. */
   record OpenSamples(Address oracle, List<Bytes32> seeds) implements Effect {
     @Override
     public String key() {

@@ -38,13 +38,13 @@ public sealed interface Event {
   /** An oracle acknowledged the bundle. */
   record AckCame(Address oracle, Signed<Ack> ack) implements Event {}
 
-  /** An oracle revealed its draw. */
+  /** An oracle revealed the seed of its random sample. */
   record RevealCame(Address oracle, Signed<DrawReveal> reveal) implements Event {}
 
-  /** An oracle accepted an opening that covers the draws of {@code reveals} oracles. */
+  /** An oracle accepted an opening with the values for the samples of {@code reveals} oracles. */
   record OpeningTaken(Address oracle, int reveals) implements Event {}
 
-  /** An oracle listed the reveals for which it has no opening. */
+  /** An oracle listed the revealed seeds whose sampled values it has not yet received. */
   record UnopenedCame(Address oracle, List<Signed<DrawReveal>> reveals) implements Event {}
 
   /** An oracle accepted the openings of these seeds. */

@@ -26,7 +26,6 @@ public interface Gpu {
    * @param computeCapability major · 10 + minor; 0 if unknown
    */
   record Card(String uuid, String name, long memoryBytes, int computeCapability) {
-    /** Describes a GPU whose compute capability is unknown. */
     public Card(String uuid, String name, long memoryBytes) {
       this(uuid, name, memoryBytes, 0);
     }
@@ -45,7 +44,6 @@ public interface Gpu {
   /** Returns one readable line that lists the GPUs, or explains why there are none. */
   String describe();
 
-  /** The identifiers of {@link #cards}, in the driver's order. */
   default List<String> uuids() {
     return cards().stream().map(Card::uuid).toList();
   }

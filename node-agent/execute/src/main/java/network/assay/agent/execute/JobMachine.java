@@ -28,7 +28,7 @@ public final class JobMachine {
   /** The coordinator normally expires a job. After this long the agent does, to free its stake. */
   private static final long EXPIRE_AFTER_S = 600;
 
-  /** The most unredeemed run time that the provider loses if the machine is lost. */
+  /** The interval between voucher redemptions. It limits the pay lost if the machine fails. */
   private static final long REDEEM_EVERY_S = 900;
 
   private static final String FRAUD = "FRAUD";
@@ -86,7 +86,7 @@ public final class JobMachine {
     };
   }
 
-  /** Closes a job with bad input. After an Accept, the consumer is owed a Fail instead. */
+  /** Closes a job whose input is bad, or reports it as failed if it was already accepted. */
   private static AgentJob inputBad(AgentJob job, String reason, Moment now) {
     return switch (job.phase()) {
       case ASSIGNED, ACCEPTING ->
@@ -96,7 +96,7 @@ public final class JobMachine {
     };
   }
 
-  /** Whether our Accept is on chain. A job that was accepted in advance starts that way. */
+  /** Returns whether the chain shows that this device has accepted the job. */
   private static boolean isAccepted(AgentJob job) {
     return job.chain()
         .filter(facts -> facts.state() == JobState.RUNNING && facts.bound())
@@ -119,7 +119,7 @@ public final class JobMachine {
   }
 
   private static AgentJob refunded(AgentJob job, ChainFacts facts, Moment now) {
-    // A rental's disk may wait for the coordinator for longer than its stake is locked.
+    // A rental's disk may need to be kept for upload even after its stake is unlocked.
     boolean hasDisk = job.ticket().spec().has(ContainerFeature.RENTAL) && !job.containerRemoved();
     Phase next = facts.liableUntilS() > 0 || hasDisk ? Phase.LIABLE : Phase.CLOSED;
     if (job.phase() == Phase.LIABLE) {
@@ -206,8 +206,9 @@ public final class JobMachine {
   }
 
   /**
-   * A container that is paid on delivery ends while there is time to commit. Its consumer could
-   * otherwise read the log and let the job run out unpaid.
+   * Returns whether the container must be stopped because its deadline is near. A container that is
+   * paid on delivery stops early enough to commit its result. Its consumer could otherwise read the
+   * log and let the job expire unpaid.
    */
   private boolean mustEnd(AgentJob job, Moment now) {
     return job.ticket().spec().has(ContainerFeature.PAID_ON_DELIVERY)
@@ -222,7 +223,6 @@ public final class JobMachine {
         .isPresent();
   }
 
-  /** Whether the job is paid by the second. Its output at the deadline is then its result. */
   private static boolean isMetered(AgentJob job) {
     return JobIds.isMetered(job.jobId());
   }
@@ -242,7 +242,10 @@ public final class JobMachine {
     return wants;
   }
 
-  /** Without vouchers, only the coordinator knows that a consumer has stopped paying. */
+  /**
+   * Returns whether to ask the coordinator if the consumer has stopped this metered job. For a job
+   * without vouchers, the agent has no other way to learn that.
+   */
   private boolean mayBeStopped(AgentJob job, Moment now) {
     return isMetered(job)
         && job.ticket().spec().needsAcceptance()
@@ -251,7 +254,10 @@ public final class JobMachine {
         && !isLate(job, now);
   }
 
-  /** A verdict without an acceptance ends the job unpaid, so the voucher must be redeemed first. */
+  /**
+   * Returns the effects that collect and redeem vouchers. The last voucher must be redeemed before
+   * the verdict, which ends the job without further pay unless the consumer accepted the result.
+   */
   private static List<Effect> voucherWants(AgentJob job) {
     return switch (job.phase()) {
       case EXECUTING ->
@@ -340,7 +346,7 @@ public final class JobMachine {
     if (!job.resultTaken() && !job.ticket().spec().isDeliveredOncePaid()) {
       wants.add(new Effect.DeliverResult());
     }
-    // While there is time, large files reach the consumer before the verdict announces them.
+    // Delay the evidence while time allows, so that large results arrive before the verdict.
     boolean delivering =
         job.ticket().spec().has(ContainerFeature.PAID_ON_DELIVERY)
             && !job.resultTaken()

@@ -22,23 +22,23 @@ public interface Journal extends SignOnce {
     BUNDLE,
     /** The consumer's signed Acceptance, for a job of grade ACCEPTED. */
     ACCEPTANCE,
-    /** The container's GPUs, one per line: the UUID, a space and the CDI name. */
+    /** The container's GPUs, one per line: the UUID, a space and the CDI device name. */
     CARDS,
     /** The host ports that are forwarded to the container's served ports, one per line. */
     PORTS,
-    /** The 2f+1 Acks of the bundle, each as its words and its signature. */
+    /** The 2f+1 oracles' acknowledgements of the bundle: each one's ABI encoding and signature. */
     CERTIFICATE,
-    /** The index of a program's units. */
+    /** The index of a program job's units, which are the parts that oracles can re-run. */
     UNITS,
-    /** The consumer's highest voucher: its words and signature. Only this artifact is replaced. */
-    VOUCHER,
     /**
-     * Why a rental's machine ended. Its GPUs are free, although its volume may not be saved yet.
+     * The consumer's highest voucher, ABI-encoded and signed. Only this artifact is overwritten.
      */
+    VOUCHER,
+    /** The reason why a rental ended. Its GPUs are then free, even if its volume is unsaved. */
     RENTAL_END,
-    /** Exists once a rental that must evict others has paid its first minute. */
+    /** Marks a rental that has paid its first minute, and so may evict interruptible rentals. */
     MAY_EVICT,
-    /** Until when a closed rental's disk waits for the coordinator, in decimal milliseconds. */
+    /** The time until which a closed rental's disk is kept for upload, in milliseconds as text. */
     KEPT_UNTIL
   }
 
@@ -49,7 +49,7 @@ public interface Journal extends SignOnce {
   void open(Assignment assignment);
 
   /** A job that this device accepted before it was on chain, with its input. */
-  @SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
+  @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
   record Promise(Assignment assignment, byte[] input) {}
 
   /**
@@ -60,7 +60,7 @@ public interface Journal extends SignOnce {
 
   List<Promise> promises();
 
-  /** Replaces a promise whose job is on chain with that job and its input. See {@link #open}. */
+  /** Records a job that was accepted in advance and is now on chain, and deletes its promise. */
   void openPromised(Promise promise);
 
   /** Deletes a promise whose order can no longer be opened, or went to another device. */
@@ -73,7 +73,7 @@ public interface Journal extends SignOnce {
   /** Returns at most {@code limit} jobs, newest first. */
   List<Entry> recent(int limit);
 
-  /** Jobs that are not CLOSED. */
+  /** Returns the jobs whose phase is not CLOSED. */
   List<Entry> unfinished();
 
   Optional<byte[]> artifact(long jobId, Artifact artifact);
@@ -87,27 +87,27 @@ public interface Journal extends SignOnce {
   int unitCount(long jobId);
 
   /**
-   * Stores a finished unit. Units must be stored in order.
+   * Stores a finished unit, which is a part of a job that can be re-run. Call it in unit order.
    *
-   * @param rows the unit's work leaves, concatenated
-   * @param result the unit's result leaf
+   * @param rows the unit's intermediate values, as concatenated Merkle leaves
+   * @param result the unit's result, as a Merkle leaf
    */
   void putUnit(long jobId, int unit, byte[] rows, byte[] result);
 
   StoredUnit unit(long jobId, int unit);
 
   /** A unit as stored by {@link #putUnit}. */
-  @SuppressWarnings("ArrayRecordComponent") // large buffers, read once and never compared
+  @SuppressWarnings("ArrayRecordComponent") // The arrays are large buffers that are never compared.
   record StoredUnit(byte[] rows, byte[] result) {}
 
   /** Stores a telemetry batch before it is signed. Each sequence number can be used once. */
   void putBatch(TelemetryBatch batch, byte[] samples);
 
-  /** All batches of a job in order. */
+  /** Returns the job's telemetry batches in sequence order. */
   List<StoredBatch> batches(long jobId);
 
   /** A batch stored by {@link #putBatch}. Signing is deterministic, so no signature is stored. */
-  @SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
+  @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
   record StoredBatch(TelemetryBatch batch, byte[] samples) {}
 
   /** Deletes a job's artifacts, units and batches, but keeps its outcome and signatures. */

@@ -3,7 +3,7 @@ package network.assay.agent.execute;
 import java.util.SortedSet;
 import network.assay.contracts.protocol.matrix.Operands;
 
-/** Multiplies matrices of small integers exactly: every engine gives the same entries. */
+/** Multiplies matrices of small integers exactly, so all implementations give the same result. */
 public interface Multiplier {
 
   /**

@@ -25,7 +25,6 @@ public record NodeHardware(
     Resources limits) {
   public static final int CARDS_MAX = 62;
 
-  /** The value for a device that reports no hardware. */
   public static final NodeHardware UNKNOWN =
       new NodeHardware(List.of(), true, 0, "", List.of(), List.of(), Resources.NONE);
 

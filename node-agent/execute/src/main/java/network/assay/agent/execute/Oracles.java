@@ -32,7 +32,10 @@ public interface Oracles {
   void opening(Committee committee, Address oracle, Signed<Opening> opening, byte[] content)
       throws PortException;
 
-  /** The reveals for which this oracle has no opening. An oracle without that call lists none. */
+  /**
+   * Returns the revealed sampling seeds whose sampled values this oracle has not received. The list
+   * is empty if the oracle does not support this call.
+   */
   List<Signed<DrawReveal>> unopened(Committee committee, Address oracle, long jobId)
       throws PortException;
 }

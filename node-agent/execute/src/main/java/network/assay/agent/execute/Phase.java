@@ -10,13 +10,13 @@ public enum Phase {
   ACCEPTED,
   /** The work is running, and telemetry is being recorded. */
   EXECUTING,
-  /** The WorkCommit is signed. The agent uploads evidence and opens the oracles' samples. */
+  /** The WorkCommit is signed. The agent uploads evidence and the values that oracles sample. */
   COMMITTED,
-  /** A verdict is on chain. Evidence is kept until it is final, and pay waits for its bucket. */
+  /** A verdict is on chain. The agent keeps the evidence until it is final and pay is claimed. */
   REPORTED,
   /** The agent cannot complete the job, and is submitting a Fail. */
   FAILING,
-  /** Refunded, but still open to a FRAUD verdict: evidence is kept and the stake stays locked. */
+  /** The job is refunded but can still be judged FRAUD, so evidence and locked stake are kept. */
   LIABLE,
   /** Nothing is left to do. */
   CLOSED

@@ -21,7 +21,6 @@ public record Ports(
     Coordinator coordinator,
     Optional<Containers> containers) {
 
-  /** Whether the agent can run a job with this specification. */
   public boolean supports(JobSpec spec) {
     return capabilities().refusal(spec).isEmpty();
   }

@@ -2,7 +2,7 @@ package network.assay.agent.execute;
 
 import network.assay.contracts.protocol.Bytes32;
 
-/** A durable record of what the device key has signed, which prevents equivocation. */
+/** A durable record of what the device key has signed, which prevents conflicting signatures. */
 @FunctionalInterface
 public interface SignOnce {
 
@@ -15,7 +15,7 @@ public interface SignOnce {
    */
   void reserve(String slot, Bytes32 digest);
 
-  /** Thrown for a second, different message in a slot, which would be provable equivocation. */
+  /** Thrown on an attempt to sign a second, different message under the same slot name. */
   final class AlreadySignedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -15,7 +15,6 @@ public record Signed<T extends TypedStruct>(T message, Signature signature) {
     return Secp256k1.recover(message.digest(domain), signature);
   }
 
-  /** Whether {@code key} signed the message under this domain. */
   public boolean signedBy(Address key, Eip712Domain domain) {
     return signer(domain).filter(key::equals).isPresent();
   }

@@ -14,7 +14,7 @@ public interface Tee {
    *
    * @param family the evidence format; {@link #FAMILY_NONE} if the evidence is empty
    */
-  @SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
+  @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
   record Attestation(int family, byte[] evidence) {}
 
   /**
@@ -38,22 +38,23 @@ public interface Tee {
     return Optional.empty();
   }
 
-  /** Whether its evidence includes a report of every GPU. */
+  /** Returns whether this TEE's evidence includes an attestation report of every GPU. */
   default boolean attestsGpus() {
     return false;
   }
 
   /**
-   * Returns this TEE's view for attesting containers, or empty if it attests none. The view takes a
-   * run's digest as report data, and its obstacle follows the oracles' container policy.
+   * Returns a variant of this TEE that attests containers, or empty if it cannot attest them. The
+   * variant takes the digest of a container's run as report data. Its {@link #obstacle} applies the
+   * oracles' policy for containers.
    */
   default Optional<Tee> containers() {
     return Optional.empty();
   }
 
   /**
-   * Returns this TEE's view for attesting a model's enclave. Its obstacle ignores whether the
-   * oracles' policies are equal, because a window names no policy.
+   * Returns a variant of this TEE that attests an inference enclave. Its {@link #obstacle} allows
+   * the oracles' policies to differ, because a batch of responses does not name a policy.
    */
   default Tee inference() {
     return this;
@@ -64,7 +65,6 @@ public interface Tee {
     return new Attestation(FAMILY_NONE, new byte[0]);
   }
 
-  /** Returns a one-line description for status output. */
   String describe();
 
   /** Returns the implementation for a machine without a TEE, which never offers ATTESTED. */

@@ -10,7 +10,7 @@ import network.assay.contracts.protocol.work.Conversation;
 /** Runs the built-in workloads, such as embeddings and matrix products. */
 public interface WorkloadRuntime {
 
-  /** Registered hashes of the models that are ready. */
+  /** Returns the registry hashes of the models that are ready to run. */
   List<Bytes32> models();
 
   /** Returns the subset of {@link #models} that runs on the CPU. */
@@ -18,7 +18,6 @@ public interface WorkloadRuntime {
     return models();
   }
 
-  /** Whether this runtime can run a job with this specification. */
   boolean supports(JobSpec spec);
 
   /**
@@ -38,7 +37,6 @@ public interface WorkloadRuntime {
   void run(JobSpec spec, byte[] input, int firstUnit, UnitSink sink)
       throws WorkRefusedException, InterruptedException;
 
-  /** Returns the matrix multiplier, or empty if this runtime has none. */
   default Optional<Multiplier> multiplier() {
     return Optional.empty();
   }
@@ -63,7 +61,7 @@ public interface WorkloadRuntime {
    *
    * @param rows one row per token, each as long as the embedding
    */
-  @SuppressWarnings("ArrayRecordComponent") // a large buffer that is only passed on
+  @SuppressWarnings("ArrayRecordComponent") // The arrays are large buffers that are never compared.
   record UnitWork(int unit, float[][] rows, float[] embedding) {
     public UnitWork {
       if (unit < 0 || rows.length == 0 || embedding.length == 0) {
@@ -86,7 +84,6 @@ public interface WorkloadRuntime {
   /**
    * The size of the work for one input.
    *
-   * @param units the number of units
    * @param dim the length of a row and of an embedding
    */
   record WorkPlan(int units, int dim) {

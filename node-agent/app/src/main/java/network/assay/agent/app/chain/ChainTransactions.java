@@ -28,7 +28,7 @@ public final class ChainTransactions {
   private final TransactionSender sender;
   private final Duration timeout;
 
-  /** A transaction that is not mined within {@code timeout} may still be mined later. */
+  /** Creates a sender that waits up to {@code timeout}. A transaction may still be mined later. */
   public ChainTransactions(TransactionSender sender, Duration timeout) {
     this.sender = sender;
     this.timeout = timeout;

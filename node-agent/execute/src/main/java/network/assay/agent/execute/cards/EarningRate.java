@@ -27,14 +27,13 @@ final class EarningRate {
     }
   }
 
-  /** Makes new sales outweigh those from before a sleep. */
+  /** Decays past sales by the time that the model was unloaded, so that new sales count more. */
   void fade(long asleepMs) {
     double kept = Math.pow(0.5, asleepMs / HALF_LIFE_MS);
     earned *= kept;
     awakeMs *= kept;
   }
 
-  /** Multiplies the rate by {@code share}. */
   void discount(double share) {
     earned *= share;
   }
@@ -51,7 +50,7 @@ final class EarningRate {
     return earned / Math.max(AWAKE_MIN_MS, awakeMs) * HOUR_MS;
   }
 
-  /** Whether the rate is below half its peak, so demand may have moved to a sleeping model. */
+  /** Returns whether the rate is below half its peak, a sign that demand has moved elsewhere. */
   boolean hasFallen() {
     return perHour() < peak / 2;
   }

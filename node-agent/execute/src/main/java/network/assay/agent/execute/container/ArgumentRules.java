@@ -16,7 +16,6 @@ final class ArgumentRules {
     return PrintableText.of(shown, "�");
   }
 
-  /** Refuses a path that no job may use. */
   static void requirePath(String what, String path) {
     Optional<String> rule = FileNames.violation(path);
     if (rule.isPresent()) {

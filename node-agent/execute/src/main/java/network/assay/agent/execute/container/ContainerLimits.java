@@ -41,7 +41,7 @@ public record ContainerLimits(
     }
   }
 
-  /** One core, 256 MiB of memory, 64 processes, 64 MiB and 1,000 files of disk, a minute. */
+  /** Returns limits of 1 core, 256 MiB of memory, 64 processes, 64 MiB of disk and one minute. */
   public static ContainerLimits small() {
     return new ContainerLimits(1_000, 256 * MIB, 64, 64 * MIB, 1_000, 60_000, 1 << 20);
   }

@@ -10,9 +10,8 @@ import network.assay.contracts.protocol.ContentRoot;
  *
  * @param exitCode the exit code of its first process: 128 + n after signal n, or empty if nothing
  *     ran
- * @param detail a readable explanation
- * @param outputs sorted by path; empty unless it {@linkplain #delivered() delivered}, or its
- *     consumer pays for a failure
+ * @param outputs the output files, sorted by path; empty unless the run {@linkplain #delivered()
+ *     delivered} a result, or the consumer also pays for a failed run
  * @param assignedGpus the identifiers of its GPUs if a cluster chose them; otherwise empty
  * @param limitsHit a sentence for each limit that it reached, whether or not that ended it
  */
@@ -46,7 +45,6 @@ public record ContainerOutcome(
     limitsHit = List.copyOf(limitsHit);
   }
 
-  /** Creates the outcome of a container that had exactly the devices of its specification. */
   public ContainerOutcome(
       EndReason reason,
       OptionalInt exitCode,
@@ -58,7 +56,6 @@ public record ContainerOutcome(
     this(reason, exitCode, detail, counters, outputs, log, wallMs, List.of(), List.of());
   }
 
-  /** Returns the outcome of a container that never started. */
   public static ContainerOutcome notRun(EndReason reason, String detail) {
     return new ContainerOutcome(
         reason, OptionalInt.empty(), detail, Counters.unknown(), List.of(), Log.empty(), 0);
@@ -73,12 +70,12 @@ public record ContainerOutcome(
     return succeeded() || reason == EndReason.ENDED;
   }
 
-  /** Whether the program ran, and the machine gave it what was ordered. */
+  /** Returns whether the program ran with all requested devices, and was not killed externally. */
   public boolean ran() {
     return exitCode.isPresent() && reason != EndReason.DEVICE_MISSING && reason != EndReason.KILLED;
   }
 
-  /** The same run as a failure, without outputs. */
+  /** Returns a copy without outputs, in which a successful run has the reason OUTPUT_REFUSED. */
   public ContainerOutcome withoutOutputs() {
     return new ContainerOutcome(
         delivered() ? EndReason.OUTPUT_REFUSED : reason,

@@ -84,7 +84,6 @@ public record ContainerSpec(
     apart(outputs.stream().map(OutputRule::path).toList(), "outputs");
   }
 
-  /** Creates a specification with the image's working directory, and no ports or options. */
   public ContainerSpec(
       RunId run,
       ImageDigest image,
@@ -196,7 +195,7 @@ public record ContainerSpec(
         options);
   }
 
-  /** Present for a node of a cluster. */
+  /** Returns the cluster's terms if this container is a node of a cluster, and otherwise empty. */
   public Optional<ClusterTerms> cluster() {
     return options.has(ContainerFeature.CLUSTER)
         ? Optional.of(ClusterTerms.of(env))
@@ -250,7 +249,7 @@ public record ContainerSpec(
     if (service.keepEntrypoint()) {
       features.add(ContainerFeature.KEEP_ENTRYPOINT);
     }
-    // The login belongs to the registry of the job's own image.
+    // Omit the registry credentials, which are only for the registry of the job's main image.
     RunOptions own =
         new RunOptions(features, options.secretEnv()).sizingThreads(options.sizesThreads());
     return new ContainerSpec(

@@ -33,7 +33,6 @@ public record Containers(
     SharedCards shared) {
   private static final RunId ASKED = new RunId("asked");
 
-  /** Creates a setup without sealed inputs, GPUs or served ports. */
   public Containers(Sandbox sandbox, ContainerLimits most) {
     this(
         sandbox,
@@ -70,7 +69,7 @@ public record Containers(
         sandbox, most, keys, cards, ports, payment, Optional.of(sold), availability, shared);
   }
 
-  /** The programs for which new jobs are taken. */
+  /** Returns the ids of the programs for which the agent accepts new jobs. */
   public List<Bytes32> programsOnSale() {
     return programs.stream()
         .flatMap(sold ->
@@ -88,7 +87,7 @@ public record Containers(
     return new GpuPool(usable.stream().filter(card -> offered.contains(card.uuid())).toList());
   }
 
-  /** The GPUs that an accepted job may get. It keeps its place if a model now earns more. */
+  /** Returns the GPUs that an accepted job may get, even those on which models now earn more. */
   public GpuPool usableCards() {
     return new GpuPool(
         cards.cards().stream()

@@ -56,7 +56,7 @@ public record GpuPool(List<Card> cards) {
 
   /** Finds a GPU's CDI name, which the driver's tools derive from its UUID, its index or both. */
   public static Optional<String> device(String uuid, int index, Set<String> cdiNames, String kind) {
-    // The Kubernetes device plug-in writes its own kind.
+    // The Kubernetes device plug-in adds a prefix to the CDI names that it generates.
     return Stream.of(kind, "k8s.device-plugin." + kind)
         .flatMap(each -> Stream.of(each + "=" + uuid, each + "=" + index))
         .filter(cdiNames::contains)
@@ -64,8 +64,8 @@ public record GpuPool(List<Card> cards) {
   }
 
   /**
-   * Why containers cannot use a card although the CDI files cover it. NVIDIA's toolkit lists only
-   * the instances of a card in MIG mode, and under WSL only the device {@code all}.
+   * Returns why containers cannot use a GPU that has no CDI name, if the cause is known. NVIDIA's
+   * toolkit lists only the partitions of a GPU in MIG mode, and under WSL only {@code all}.
    */
   public static Optional<String> unsupported(String uuid, int index, Set<String> cdiNames) {
     List<String> names = cdiNames.stream().filter(name -> name.startsWith(NVIDIA + "=")).toList();

@@ -18,7 +18,6 @@ public record ImageDigest(String text) {
     }
   }
 
-  /** Returns the digest without its {@code sha256:} prefix. */
   public String hex() {
     return text.substring("sha256:".length());
   }

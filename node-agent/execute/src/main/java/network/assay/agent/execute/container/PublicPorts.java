@@ -7,11 +7,9 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * The host and port range at which consumers reach their containers' served ports.
+ * The host and inclusive port range at which consumers reach their containers' served ports.
  *
  * @param host this machine's public name or address
- * @param first the lowest port that may be used
- * @param last the highest port that may be used
  */
 public record PublicPorts(String host, int first, int last) {
   private static final Pattern HOST =

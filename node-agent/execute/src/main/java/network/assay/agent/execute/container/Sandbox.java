@@ -57,7 +57,7 @@ public interface Sandbox {
     return 0;
   }
 
-  /** What a run that still waits for its image is doing, in a sentence; empty for any other. */
+  /** Describes the progress of a run that is waiting for its image. Empty for any other run. */
   default Optional<String> staging(RunId run) {
     return Optional.empty();
   }
@@ -65,10 +65,10 @@ public interface Sandbox {
   /** Opens an output file of a successful run. The file is kept until {@link #forget}. */
   InputStream output(RunId run, OutputFile file) throws IOException;
 
-  /** Opens what a run wrote to stdout and stderr so far. */
+  /** Opens the log of a run: its stdout and stderr so far. */
   InputStream log(RunId run) throws IOException;
 
-  /** The next bytes of a rotating log: from this offset, or from the oldest one that is kept. */
+  /** Reads a rotating log from the offset, or from its oldest byte if the offset was dropped. */
   default LogPart log(RunId run, long offset) throws IOException {
     throw new IOException("This sandbox has no rotating logs.");
   }
@@ -81,12 +81,12 @@ public interface Sandbox {
   @SuppressWarnings("ArrayRecordComponent")
   record LogPart(long offset, byte[] bytes, boolean afterGap) {}
 
-  /** Present if the provider rents out machines. */
+  /** Returns the storage for rentals' volumes, or empty if the provider offers no rentals. */
   default Optional<RentalStorage> rentals() {
     return Optional.empty();
   }
 
-  /** The shell of a rental, while its container runs. */
+  /** Returns a rental's SSH server, or empty unless the rental's container is running. */
   default Optional<Shell> shell(RunId run) {
     return Optional.empty();
   }
@@ -97,8 +97,8 @@ public interface Sandbox {
   }
 
   /**
-   * Connects a running rental with the feature {@code cluster} to the other nodes. Call it with
-   * each report, because it also repairs the connection.
+   * Connects a running rental with the feature {@code cluster} to the other nodes. Call it
+   * periodically, because it also repairs a broken connection.
    */
   default void joinCluster(RunId run, RelayRoute route) throws IOException, InterruptedException {
     throw new IOException("This sandbox runs no clusters.");
@@ -109,7 +109,7 @@ public interface Sandbox {
 
   /** The SSH server of a rental. */
   interface Shell {
-    /** Its public key, as {@code TYPE BASE64}. */
+    /** Returns the server's public host key, as {@code TYPE BASE64}. */
     String hostKey() throws IOException;
 
     /** Starts a server for one connection. */
@@ -143,14 +143,13 @@ public interface Sandbox {
     InputStream open(InputFile input) throws IOException;
 
     /**
-     * The path of a file on this machine that the source has verified itself, and that never
-     * changes. It is mounted without a copy, and without a check of its root.
+     * Returns the input's local path if it is an immutable file that this source has verified. The
+     * sandbox mounts such a file without copying it or checking its content root.
      */
     default Optional<String> verified(InputFile input) throws IOException {
       return Optional.empty();
     }
 
-    /** For containers without inputs. */
     static InputSource none() {
       return input -> {
         throw new IOException("expected no inputs, got one at " + input.path());

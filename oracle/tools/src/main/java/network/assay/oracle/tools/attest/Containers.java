@@ -48,7 +48,8 @@ final class Containers {
   }
 
   /**
-   * Checks for version 1, type 2 (quote) and the body's length: 4, 4 and 8 bytes, little-endian.
+   * Returns whether the bytes begin with Open Enclave's header. The header has three little-endian
+   * fields: version 1 (4 bytes), type 2 for a quote (4 bytes), and the body's length (8 bytes).
    */
   private static boolean openEnclave(byte[] raw) {
     if (raw.length < OE_HEADER_BYTES + EVIDENCE_BYTES_MIN) {
@@ -73,7 +74,10 @@ final class Containers {
     }
   }
 
-  /** TCG's tagged evidence is CBOR: a tag, an array, and the evidence as its first byte string. */
+  /**
+   * Extracts the evidence from TCG's tagged format, or returns any other value unchanged. The
+   * format is CBOR: a tag, then an array whose first byte string is the evidence.
+   */
   private static byte[] tagged(byte[] value) {
     if ((value[0] & 0xff) != CBOR_TAG) {
       return value;

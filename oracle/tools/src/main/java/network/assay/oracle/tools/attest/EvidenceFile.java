@@ -27,14 +27,20 @@ import network.assay.oracle.verify.attest.wire.SavedFile;
 record EvidenceFile(Family family, byte[] raw, List<byte[]> beside) {
   static final int LAYERS_MAX = 4;
 
-  /** The most attachments kept. With more, short ones such as labels and digests are dropped. */
+  /**
+   * The maximum number of attachments. If a file has more values, the short values, such as labels
+   * and digests, are dropped.
+   */
   private static final int BESIDE_MAX = 256;
 
   private static final int SHORT_BYTES = 64;
 
   private static final Pattern JSON_START = Pattern.compile("\\s*(\\{|\\[|//)");
 
-  /** The order of preference when a file holds several families: the most informative first. */
+  /**
+   * The order of preference when a file holds several types of evidence. The most informative type
+   * is first.
+   */
   private static final List<Family> ORDER =
       List.of(
           Family.TPM,
@@ -53,7 +59,8 @@ record EvidenceFile(Family family, byte[] raw, List<byte[]> beside) {
   /**
    * Finds the evidence in a file's bytes.
    *
-   * @throws AttestException UNKNOWN_EVIDENCE
+   * @throws AttestException for example UNKNOWN_EVIDENCE if the file holds no known type of
+   *     evidence
    */
   static EvidenceFile find(byte[] bytes, Attestation attestation) {
     if (bytes.length == 0 || bytes.length > 2 * Evidence.RAW_BYTES_MAX) {
@@ -74,7 +81,7 @@ record EvidenceFile(Family family, byte[] raw, List<byte[]> beside) {
       }
       List<byte[]> next = Unwrap.each(layer);
       if (next.equals(layer)) {
-        break; // These are the same arrays, so nothing is left to unwrap.
+        break; // Unwrapping changed nothing, so this is the innermost layer.
       }
       layer = next;
     }
@@ -96,7 +103,11 @@ record EvidenceFile(Family family, byte[] raw, List<byte[]> beside) {
         "a quote, report, document or result, raw or in hex, base64 or JSON");
   }
 
-  /** Version 0 is in SCALE: its number, a platform and a length. Version 1 is in MessagePack. */
+  /**
+   * Returns whether the bytes are in dstack's own attestation format. Version 0 of that format uses
+   * the SCALE encoding, and begins with the version, a platform and a length. Version 1 uses
+   * MessagePack.
+   */
   private static boolean isDstacksOwn(byte[] bytes) {
     String start = new String(bytes, 0, Math.min(bytes.length, SHORT_BYTES), ISO_8859_1);
     if (start.startsWith(DSTACK_MESSAGE_PACK)) {
@@ -105,7 +116,7 @@ record EvidenceFile(Family family, byte[] raw, List<byte[]> beside) {
     if (bytes.length < 4 || bytes[0] != 0 || bytes[1] < 0 || bytes[1] >= DSTACK_PLATFORMS) {
       return false;
     }
-    // The two lowest bits of a compact length say that it has two bytes.
+    // SCALE encodes a length in two bytes if its two lowest bits are 01.
     int compact = (bytes[2] & 0xff) | (bytes[3] & 0xff) << 8;
     return (compact & 3) == 1 && compact >> 2 > SHORT_BYTES && compact >> 2 < bytes.length;
   }

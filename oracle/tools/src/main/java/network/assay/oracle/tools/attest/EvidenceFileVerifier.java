@@ -49,7 +49,7 @@ public final class EvidenceFileVerifier {
     return new Evidence(found.family(), found.trimmed(), beside);
   }
 
-  /** The file's other quotes and device reports, which need collateral too. */
+  /** Returns the file's quotes and device reports other than its main evidence. */
   public List<Evidence> otherEvidence(Path file, List<Path> chains) {
     byte[] bytes = Appraiser.read(file);
     Submission submission =
@@ -72,7 +72,6 @@ public final class EvidenceFileVerifier {
     return appraise(evidence, collateral, TrustAnchors.production(), at);
   }
 
-  /** Appraises the evidence under the given trust anchors and the default policy. */
   public Appraisal appraise(Path evidence, List<Path> collateral, TrustAnchors anchors, Instant at)
       throws IOException {
     EvidenceFile found = EvidenceFile.find(Files.readAllBytes(evidence), attestation);

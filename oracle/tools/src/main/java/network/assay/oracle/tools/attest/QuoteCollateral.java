@@ -63,7 +63,6 @@ final class QuoteCollateral {
     };
   }
 
-  // --- JSON ---
 
   private static List<byte[]> json(byte[] raw) {
     JsonNode root;
@@ -206,7 +205,6 @@ final class QuoteCollateral {
     return -1;
   }
 
-  // --- HTTP responses ---
 
   /** Extracts the body of a saved HTTP response, and the issuer chains in its headers. */
   private static List<byte[]> answer(byte[] raw) {

@@ -57,7 +57,10 @@ record Request(
         StrictJson.flag(node, "all", REASON).orElse(false));
   }
 
-  /** A batch line cannot turn off the command's {@code --all}. */
+  /**
+   * Returns a copy with {@code all} set if {@code required} is true. A line of a batch thus cannot
+   * turn off the command's {@code --all} option.
+   */
   Request requiringAll(boolean required) {
     return new Request(
         evidence, collateral, at, policy, nonce, reportData, roots, ear, all || required);

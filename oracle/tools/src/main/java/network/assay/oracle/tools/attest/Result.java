@@ -33,7 +33,11 @@ record Result(
   static final int INCONCLUSIVE = 2;
   static final int UNUSABLE = 3;
 
-  /** The result of an appraisal, with what was supplied but not read. */
+  /**
+   * Converts an appraisal of evidence to a result.
+   *
+   * @param notRead descriptions of the supplied inputs that the verifier did not read
+   */
   static Result of(Appraisal appraisal, List<String> notRead) {
     return switch (appraisal.finding()) {
       case Finding.Accepted good ->
@@ -103,7 +107,10 @@ record Result(
         Optional.of(jwt));
   }
 
-  /** Returns a copy with each piece's result and the collateral files that no check used. */
+  /**
+   * Returns a copy that adds the results for the separate pieces of evidence, and the names of the
+   * collateral files that no check used.
+   */
   Result with(List<Piece> checked, List<String> files) {
     return new Result(
         family, verdict, reason, detail, appraisal, notRead, files, checked, code, ear);

@@ -32,10 +32,9 @@ import network.assay.oracle.verify.attest.x509.Cert;
  * The files that the user supplied, classified by content. Recognised files become collateral. The
  * rest, such as device certificates and event logs, are attached to the evidence.
  *
- * @param items the recognised collateral
  * @param others files that are not collateral of a known kind, and certificate files
  * @param files the hashes of the collateral in each file that has some, by file name
- * @param loose the files that are not plain collateral
+ * @param loose the files that could not be read directly as collateral, and may hold evidence
  */
 record SuppliedFiles(
     List<CollateralItem> items,
@@ -48,7 +47,7 @@ record SuppliedFiles(
    * @param content empty if the file is too large
    * @param collateral whether collateral was found inside
    */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
+  @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
   record Loose(String name, byte[] content, boolean collateral) {}
 
   private static final int FILES_MAX = 4096;
@@ -133,7 +132,7 @@ record SuppliedFiles(
     }
   }
 
-  /** Returns a copy that also has the values wrapped with the evidence, classified like files. */
+  /** Returns a copy that adds the other values from the evidence's file, classified by content. */
   SuppliedFiles with(List<byte[]> beside, Instant now) {
     if (beside.isEmpty()) {
       return this;
@@ -180,7 +179,9 @@ record SuppliedFiles(
     }
   }
 
-  /** Adds a part that is collateral, raw or in hex or base64. Returns false if it is not. */
+  /**
+   * Adds the bytes to the items if they are collateral, raw or encoded. Returns whether they are.
+   */
   private static boolean inspected(
       byte[] bytes, String name, Instant now, List<CollateralItem> items, List<byte[]> others) {
     for (byte[] form : forms(bytes)) {
@@ -210,7 +211,9 @@ record SuppliedFiles(
     }
   }
 
-  /** Returns the collateral in lookup order: items valid at that time first, newest first. */
+  /**
+   * Returns the collateral in lookup order: items valid at the given time first, then by recency.
+   */
   Collateral at(Instant at) {
     Comparator<CollateralItem> order =
         Comparator.comparing((CollateralItem item) -> !item.validity().covers(at))
@@ -236,7 +239,7 @@ record SuppliedFiles(
     } else if (item.kind() == Kind.AMD_VCEK && !item.key().equals("vcek")) {
       into.add(Item.of(Kind.AMD_VCEK, "vcek", raw, item.issuerChain()));
     } else if (item.kind() == Kind.TPM_AK_CHAIN) {
-      // The first certificate did not identify the chain's kind, so check all the names.
+      // This kind is the fallback for any chain, so search all subject names for Intel's.
       if (names(raw, "SGX TCB Signing")) {
         into.add(Item.of(Kind.INTEL_TCB_SIGNING_CHAIN, "tcb-signing", raw, item.issuerChain()));
       } else if (names(raw, "Intel SGX")) {
@@ -254,7 +257,7 @@ record SuppliedFiles(
     }
   }
 
-  /** Intel's and AMD's certificates must not be mistaken for a GPU's chain. */
+  /** Returns whether the bytes are Intel or AMD collateral, and thus not a GPU's certificates. */
   boolean isCpuCollateral(byte[] raw) {
     return items.stream()
         .filter(item ->

@@ -28,7 +28,7 @@ final class Unwrap {
 
   private static final int LAYER_BYTES_MAX = 32 << 20;
 
-  /** Text that opens an object or a list, and has a string. */
+  /** Matches the start of a JSON object or array, up to the end of its first string. */
   private static final Pattern JSON_TEXT =
       Pattern.compile("\\s*+[\\[{][\\s\\w\\[\\]{},.+-]*+\"[^\"\\x00-\\x1f]*+\"");
 
@@ -53,7 +53,9 @@ final class Unwrap {
         .orElse(List.of());
   }
 
-  /** Unwraps each value once. Plain values are kept, as attachments for deeper evidence. */
+  /**
+   * Removes one layer from each value. A value without wrapping is kept, as a possible attachment.
+   */
   static List<byte[]> each(List<byte[]> layer) {
     List<byte[]> next = new ArrayList<>();
     long bytes = 0;
@@ -121,7 +123,7 @@ final class Unwrap {
     }
   }
 
-  /** The bytes that a JSON value encodes as a whole. */
+  /** Returns the bytes that a JSON string, array or object encodes, or empty if it encodes none. */
   static Optional<byte[]> value(JsonNode node) {
     if (node.isString()) {
       String text = node.stringValue();

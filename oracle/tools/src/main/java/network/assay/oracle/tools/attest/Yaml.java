@@ -16,7 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.dataformat.yaml.YAMLFactory;
 import tools.jackson.dataformat.yaml.YAMLParser;
 
-/** Converts YAML to JSON. Aliases and further documents are refused, and depth is bounded. */
+/** Converts YAML to JSON. It rejects aliases, multiple documents and too deep nesting. */
 final class Yaml {
   private static final int LOOKED_AT = 4096;
 
@@ -24,7 +24,7 @@ final class Yaml {
   private static final int BYTES_MAX = 8 << 20;
   private static final int DEPTH_MAX = 24;
 
-  /** Longer digit strings are hex, and so are those with a leading zero. */
+  /** Matches a decimal integer. Other numeric values may be hex, so they are kept as strings. */
   private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9][0-9]{0,17})");
 
   private Yaml() {}
@@ -69,7 +69,7 @@ final class Yaml {
    * @throws AttestException MALFORMED_YAML
    */
   static byte[] toJson(byte[] bytes) {
-    // The scanner copies its window whenever it refills it, so a small one makes long lines slow.
+    // The YAML scanner copies its buffer on every refill, so a small buffer is slow on long lines.
     LoadSettings settings =
         LoadSettings.builder()
             .setCodePointLimit(BYTES_MAX)

@@ -56,7 +56,6 @@ final class CacheOptions {
     return Path.of(System.getProperty("assay.state", ".assay"), "collateral");
   }
 
-  /** Prints the entries, either as one line of text each or as one JSON object. */
   void print(List<CollateralCache.Entry> entries, List<String> notes, Instant at) {
     PrintWriter out = spec.commandLine().getOut();
     if (json) {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     description = "Manage the cache of vendor collateral for offline verification.",
     subcommands = FetchCommand.class)
 public final class CollateralCommand {
-  /** Everything is read and checked first, so an invalid file leaves the cache unchanged. */
+  /** Imports collateral. All files are checked first, so an invalid file changes nothing. */
   @Command(
       name = "import",
       description = {

@@ -30,7 +30,7 @@ import network.assay.oracle.verify.attest.x509.EcKey;
 import network.assay.oracle.verify.attest.x509.LinkCache;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the rows that describe collateral: RIMs, CRLs, TCB info and certificates. */
+/** Checks the conformance manifest's rows about collateral, such as CRLs and certificates. */
 final class CollateralJudge {
   private static final Instant USUAL = Instant.parse("2025-03-01T00:00:00Z");
 
@@ -74,7 +74,7 @@ final class CollateralJudge {
     return finding.holds() == wanted ? null : finding.toString();
   }
 
-  /** Checks whether one of Intel's TCB signing keys signed the body's exact bytes. */
+  /** Returns null if Intel's signature is valid or invalid as the row expects, or else a reason. */
   private @Nullable String signedJson(Row row, byte[] raw, String name) throws IOException {
     String text = new String(raw, ISO_8859_1);
     int from = text.indexOf(':', text.indexOf("\"" + name + "\"")) + 1;
@@ -165,7 +165,9 @@ final class CollateralJudge {
         : "issuer " + leaf.issuerCommonName();
   }
 
-  /** Checks that any other file, such as a parsed log or source code, is JSON, text or tiny. */
+  /**
+   * Returns a reason unless a file of no known kind is JSON, plain text or at most 64 bytes long.
+   */
   private static @Nullable String other(Row row, byte[] raw, String start) {
     String first = start.strip();
     if (first.startsWith("{") || first.startsWith("[")) {
@@ -195,7 +197,6 @@ final class CollateralJudge {
     return found;
   }
 
-  /** The regular files of a folder, sorted. A missing folder has none. */
   static List<Path> files(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
       return List.of();

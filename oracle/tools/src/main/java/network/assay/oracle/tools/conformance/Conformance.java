@@ -48,7 +48,7 @@ final class Conformance {
     return verdicts;
   }
 
-  /** Records by column name. The file may have a byte order mark and empty lines. */
+  /** Reads each CSV row as a map by column name. Ignores a byte order mark and empty lines. */
   private static List<Map<String, String>> readCsv(Path file) throws IOException {
     try (MappingIterator<Map<String, String>> records =
         CSV.readValues(SavedFile.content(Files.readAllBytes(file)))) {

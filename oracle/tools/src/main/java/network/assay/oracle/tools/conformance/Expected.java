@@ -2,7 +2,7 @@ package network.assay.oracle.tools.conformance;
 
 import java.util.Set;
 
-/** Separates the claims that depend on a relying party's policy from those on authenticity. */
+/** Tells apart the checks of a verifier's policy from the checks of the evidence's authenticity. */
 final class Expected {
   private static final Set<String> CHOICES =
       Set.of("debug", "vmpl", "tcb.status", "measurements", "policy.debug", "policy.grade");

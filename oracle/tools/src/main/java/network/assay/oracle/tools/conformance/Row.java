@@ -13,10 +13,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One line of a manifest.
+ * One row of the conformance suite's manifest.csv, which describes one test file.
  *
  * @param expected the expected outcome, as free text
- * @param time a time or a range (from..until), optionally followed by text; may be empty
+ * @param time the verification time or a range (from..until), optionally followed by text; may be
+ *     empty
  */
 record Row(String file, String family, String what, String expected, String time, String sha256) {
   private static final Pattern MOMENT =
@@ -35,7 +36,6 @@ record Row(String file, String family, String what, String expected, String time
         record.getOrDefault("sha256", ""));
   }
 
-  /** Returns the file's folder, relative to the manifest's folder. */
   String folder() {
     int slash = file.lastIndexOf('/');
     return slash < 0 ? "" : file.substring(0, slash);

@@ -102,7 +102,6 @@ final class RowJudge {
     return Ear.parse(ear.toJson()).submods().equals(ear.submods()) ? null : "not written as read";
   }
 
-  // --- Evidence ---
 
   private @Nullable String evidence(Row row, Family family) throws IOException {
     List<Path> pile =
@@ -166,7 +165,7 @@ final class RowJudge {
             .anyMatch(other -> other.expected().contains(stem + ".msg/.sig do NOT"));
   }
 
-  /** Checks that a mismatched key verifies no report of its group, and that one is rejected. */
+  /** Checks that the row's key verifies no report of its group, and that a report is rejected. */
   private @Nullable String wrongKey(Row row) throws IOException {
     boolean rejected = false;
     for (Path other : beside(row)) {
@@ -211,10 +210,10 @@ final class RowJudge {
             .toList();
     Instant at = examiner.commonTime(set).orElse(USUAL);
     Appraisal found = examiner.appraise(quote, set, anchors.build(), at);
-    // The QE identity of Intel's TDX sample is of another enclave (MRSIGNER) than its quote's.
-    // Intel's library takes the identity as an optional argument: without it the set is STATUS_OK,
-    // with it QuoteVerifier returns STATUS_QE_IDENTITY_MISMATCH. We always ask for it, so the set
-    // must be rejected for that reason, and for that alone.
+    // In Intel's TDX sample, the QE identity and the quote name different enclaves (MRSIGNER).
+    // Intel's library returns STATUS_OK without the optional identity, and
+    // STATUS_QE_IDENTITY_MISMATCH with it. Our verifier always requires the identity, so it must
+    // reject the sample, and only for this mismatch.
     List<String> open =
         found.claims().stream()
             .filter(claim -> claim.outcome() != Outcome.HOLDS)
@@ -231,7 +230,6 @@ final class RowJudge {
     return good ? null : "status " + found.tcbStatus() + " " + found.finding();
   }
 
-  // --- Related files ---
 
   private static String group(String name) {
     int end = name.lastIndexOf("__");
