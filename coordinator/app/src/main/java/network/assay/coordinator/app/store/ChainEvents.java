@@ -34,7 +34,6 @@ public final class ChainEvents {
 
   private ChainEvents() {}
 
-  /** An event and the timestamp of its block. */
   public record Dated(JobEvent event, long atS) {}
 
   private static Dated read(ResultSet row) throws SQLException {
@@ -50,7 +49,6 @@ public final class ChainEvents {
         row.getLong(8));
   }
 
-  /** All events of a job, in order. */
   public static List<Dated> of(Transaction tx, long jobId) {
     return tx.sql(SELECT + " WHERE job_id=? ORDER BY block, log_index", jobId)
         .query((row, _) -> read(row))
@@ -130,10 +128,10 @@ public final class ChainEvents {
     long deviceIndex;
     Bytes32 resultHash = Bytes32.ZERO;
 
-    /** The part of {@link #paid} that the last verdict paid. */
+    /** The part of {@link #paid} that the most recent verdict awarded. */
     BigInteger part = BigInteger.ZERO;
 
-    /** The end of a refunded job's liability window, while its stake is locked; else null. */
+    /** The time until which a refunded job can still be judged FRAUD; null if no stake is held. */
     @Nullable Long liableUntilS;
 
     JobState undisputed = JobState.NONE;
@@ -209,7 +207,7 @@ public final class ChainEvents {
       report(event, number(event, "refunded"));
     }
 
-    /** A verdict in the liability window follows the refund, and refunds nothing more. */
+    /** Applies a verdict. If the job was already refunded, the refund is not counted again. */
     private void report(JobEvent event, BigInteger refund) {
       if (state != JobState.REFUNDED) {
         refunded = refunded.add(refund);
@@ -221,7 +219,10 @@ public final class ChainEvents {
       liableUntilS = null;
     }
 
-    /** Applies a ruling: an upheld verdict is restored, and a new one is final at once. */
+    /**
+     * Applies a dispute's ruling. An upheld verdict restores the state before the dispute.
+     * Otherwise the ruling's verdict replaces it and is final at once.
+     */
     private void rule(JobEvent event, long atS) {
       if (Boolean.parseBoolean(event.value("upheld"))) {
         state = undisputed;

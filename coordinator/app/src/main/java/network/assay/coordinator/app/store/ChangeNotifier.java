@@ -28,19 +28,18 @@ public final class ChangeNotifier implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeNotifier.class);
   private static final String CHANNEL = "assay";
 
-  /** Above this many pending notifications, one for the whole topic replaces the new ones. */
+  /** The limit on pending notifications. Further ones are merged into one per topic. */
   private static final int PENDING_MAX = 5_000;
 
   private static final Duration GATHER = Duration.ofMillis(3);
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final int PING_TIMEOUT_S = 5;
 
-  /** Receives notifications. */
   public interface Listener {
     /**
      * Called when something has changed.
      *
-     * @param topic the kind of object that changed: job, device, offer or outbox
+     * @param topic the kind of object that changed, for example job, device or offer
      * @param id the object's id, or empty if any object of the topic may have changed
      */
     void onChange(String topic, String id);
@@ -71,7 +70,10 @@ public final class ChangeNotifier implements AutoCloseable {
     listeners.add(listener);
   }
 
-  /** Calls the action with the id of each notification of a topic, and with "" after a gap. */
+  /**
+   * Calls the action with the id in each notification of the topic. The id is "" if any object may
+   * have changed, for example after a reconnect.
+   */
   public void on(String watched, Consumer<String> action) {
     add(
         new Listener() {
@@ -152,7 +154,7 @@ public final class ChangeNotifier implements AutoCloseable {
           }
         }
       } catch (SQLException | RuntimeException e) {
-        // A listener reloads from the database after a gap, which can fail too.
+        // This also catches a listener's failure to reload its state in onGap.
         LOG.debug("the listening connection broke", e);
         LockSupport.parkNanos(RETRY.toNanos());
       }

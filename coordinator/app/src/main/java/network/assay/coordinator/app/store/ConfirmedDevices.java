@@ -9,11 +9,12 @@ public final class ConfirmedDevices {
   private ConfirmedDevices() {}
 
   /**
-   * The oracles' confirmation of a device's class.
+   * The oracles' confirmation of a device's GPU class by a challenge. In each slot (a fixed
+   * period), devices are drawn at random to repeat the challenge.
    *
-   * @param slotS the length of the class's challenge slots in seconds
+   * @param slotS the length of a slot in seconds
    * @param slot the slot of the challenge on which the confirmation is based
-   * @param seenSlot the last slot that was checked and did not draw the device again
+   * @param seenSlot the last slot that has been checked for a missed challenge
    */
   public record Confirmed(
       Address device, Bytes32 deviceClass, long slotS, long slot, long seenSlot) {}
@@ -35,8 +36,8 @@ public final class ConfirmedDevices {
   }
 
   /**
-   * Returns whether the device is confirmed in this class. A confirmation that was excused by a
-   * rental counts again only after that rental has ended.
+   * Returns whether the device is confirmed in this GPU class. Returns false while a rental that
+   * made the device miss a challenge is still running (see {@link #excuse}).
    */
   public static boolean has(Transaction tx, Address device, Bytes32 deviceClass) {
     return tx.sql(
@@ -72,7 +73,7 @@ public final class ConfirmedDevices {
         .list();
   }
 
-  /** Records that the confirmation is still valid after checking slots up to this one. */
+  /** Records that the device missed no challenge up to and including {@code upToSlot}. */
   public static void seen(Transaction tx, Confirmed confirmed, long upToSlot) {
     tx.sql(
             "UPDATE confirmed_devices SET seen_slot=? WHERE device=? AND slot=?",

@@ -26,7 +26,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** The coordinator's PostgreSQL database: an embedded server, or an external one. */
 public final class Database implements AutoCloseable {
-  /** Enough for API requests, agents and five loops. More would only queue in the server. */
+  /** The size of the connection pool. More connections would only queue in the server. */
   private static final int CONNECTIONS_MAX = 16;
 
   /** Makes the server free a dead client's locks within a minute, instead of two hours. */
@@ -66,7 +66,7 @@ public final class Database implements AutoCloseable {
     }
   }
 
-  /** Outside {@link #transaction}, each statement of this client commits by itself. */
+  /** Returns the SQL client. Outside {@link #transaction}, each statement auto-commits. */
   public JdbcClient jdbc() {
     return client;
   }
@@ -128,10 +128,10 @@ public final class Database implements AutoCloseable {
     config.setConnectionTimeout(10_000);
     config.setRegisterMbeans(false);
     config.setPoolName("coordinator");
-    // A server whose host dies does not close the connection. The URL can override this.
+    // Time out, as a crashed host never closes the connection. The URL can override this.
     config.addDataSourceProperty("socketTimeout", "60");
     config.addDataSourceProperty("reWriteBatchedInserts", "true");
-    // A coordinator that dies in a transaction must not keep a lease's row locked.
+    // End idle transactions, so that a crashed coordinator does not keep rows locked.
     String idle = "SET idle_in_transaction_session_timeout='10s'";
     config.setConnectionInitSql(String.join(";", idle, DROP_LOST_PEER, Schema.ANNOUNCE_RUNNING));
     return new HikariDataSource(config);
@@ -162,7 +162,6 @@ public final class Database implements AutoCloseable {
     return translated(() -> transactions.execute(_ -> work.apply(client)));
   }
 
-  /** Like {@link #transaction}, for work without a result. */
   public void run(Consumer<Transaction> work) {
     transaction(tx -> {
       work.accept(tx);
@@ -175,7 +174,7 @@ public final class Database implements AutoCloseable {
     return translated(() -> work.apply(client));
   }
 
-  /** Runs plain JDBC work of the chain client in the current {@link #transaction}. */
+  /** Runs plain JDBC code on the connection of the current {@link #transaction}. */
   <T extends @Nullable Object> T onConnection(Transactions.Work<T> work) {
     try {
       return work.run(DataSourceUtils.getConnection(source));

@@ -47,7 +47,6 @@ public final class Deletions {
     tx.sql("UPDATE jobs SET delete_at_s=? WHERE order_hash=?", deleteAtS, orderHash).update();
   }
 
-  /** Returns the orders whose data is due for deletion. */
   public static List<Bytes32> due(Transaction tx, long nowS, int max) {
     return tx.sql(
             "SELECT order_hash FROM jobs WHERE NOT deleted AND delete_at_s<=? ORDER BY delete_at_s"
@@ -85,7 +84,6 @@ public final class Deletions {
         new Deletion(Bytes32.of(row.getBytes(1)), row.getLong(2)), Signature.of(row.getBytes(3)));
   }
 
-  /** Returns the deletion statement for the order to which the job belongs. */
   public static Optional<Signed> ofJob(Transaction tx, long jobId) {
     return tx.sql(
             "SELECT order_hash, at_s, signature FROM deletions JOIN attempts USING (order_hash)"

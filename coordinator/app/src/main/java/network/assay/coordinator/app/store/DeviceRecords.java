@@ -4,8 +4,9 @@ import network.assay.contracts.protocol.Address;
 
 /**
  * Computes a device's track record from on-chain outcomes. Only failures that a consumer cannot
- * cause count against it: the verdicts FRAUD and NO_EVIDENCE, and a timeout after it signed its
- * Accept. A signed Fail does not count, because the consumer's container may be at fault.
+ * cause count against the device: the verdicts FRAUD and NO_EVIDENCE, and a timeout after it
+ * accepted the job. A failure that the device reports itself does not count, because the consumer's
+ * container may be at fault.
  */
 public final class DeviceRecords {
   /** Only this many of a device's latest attempts are counted. */

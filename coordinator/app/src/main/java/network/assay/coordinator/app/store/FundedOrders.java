@@ -8,9 +8,9 @@ import network.assay.coordinator.app.store.Jobs.Job;
 import network.assay.coordinator.match.HardwareAsk;
 
 /**
- * Tracks orders that consumers fund on chain directly. The chain is read only once, so their events
- * are stored even before the order is submitted here. This cannot be spammed for free, because each
- * such order costs its sender a transaction.
+ * Tracks orders that consumers fund directly on chain. Each block is read only once, so an order's
+ * events are stored even before the order is submitted to this coordinator. Spamming this store is
+ * not free, because each such order costs its sender a transaction.
  */
 public final class FundedOrders {
   /** The advisory lock shared by event storage and order submission: "assayfun" in ASCII. */
@@ -26,7 +26,10 @@ public final class FundedOrders {
     tx.sql("SELECT pg_advisory_xact_lock(?)", LOCK).query((_, _) -> true).list();
   }
 
-  /** Stores the events of unsubmitted orders, unless another coordinator has assigned them. */
+  /**
+   * Stores the events of jobs whose orders have not been submitted here. Once another coordinator
+   * assigns such a job, its events are deleted.
+   */
   public static void keep(Transaction tx, List<JobEvent> strangers, long atS) {
     if (strangers.isEmpty()) {
       return;
@@ -59,7 +62,7 @@ public final class FundedOrders {
   }
 
   /**
-   * Stores an order with its input, and applies earlier events to its first attempt.
+   * Stores an order with its input, and applies the job's already stored chain events.
    *
    * @return false if the order is already stored
    */

@@ -124,7 +124,7 @@ final class HardwareText {
         ask.computeCapabilityMin(),
         Tee.of(ask.tee()),
         Objects.requireNonNullElse(
-            ask.reputationMin(), 0), // This and the later fields are absent in old rows.
+            ask.reputationMin(), 0), // Rows from older versions lack this field and those below it.
         Objects.requireNonNullElse(ask.confirmed(), false),
         addresses(ask.avoided()),
         new OwnerAsk(

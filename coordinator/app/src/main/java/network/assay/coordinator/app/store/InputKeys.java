@@ -18,7 +18,8 @@ public final class InputKeys {
   /**
    * A device's input key with its signature and evidence, which the consumer verifies.
    *
-   * @param evidence {@code u8 family ‖ package}, as section 12 of a bundle; one zero byte for none
+   * @param evidence one byte for the TEE family, followed by the attestation package, as in section
+   *     12 of an evidence bundle; a single zero byte if there is no evidence
    */
   @SuppressWarnings("ArrayRecordComponent") // The record is never compared.
   public record Published(Bytes32 digest, InputKey key, Signature signature, byte[] evidence) {}

@@ -43,7 +43,6 @@ public final class JobLogs {
     }
   }
 
-  /** Returns up to {@code max} lines in order, starting at line {@code seq}. */
   public static List<Line> from(Transaction tx, long jobId, long seq, int max) {
     return tx.sql(
             "SELECT seq, at_ms, kind, text FROM job_logs WHERE job_id=? AND seq>=? ORDER BY seq LIMIT ?",
@@ -55,7 +54,6 @@ public final class JobLogs {
         .list();
   }
 
-  /** The whole log as bytes. */
   public static byte[] file(Transaction tx, long jobId) {
     StringBuilder out = new StringBuilder();
     from(tx, jobId, 0, LINES_MAX).forEach(line -> out.append(line.written()));

@@ -41,7 +41,6 @@ public final class Jobs {
       int attempt,
       long createdAtMs,
       int unit) {
-    /** Creates a fixed-price job. */
     public Job(
         Bytes32 orderHash,
         Order order,
@@ -60,7 +59,6 @@ public final class Jobs {
       return unit == Offer.RATE;
     }
 
-    /** Returns whether the job can be interrupted; false while its specification is missing. */
     public boolean isInterruptible() {
       return isMeteredWith(ContainerFeature.INTERRUPTIBLE);
     }
@@ -249,7 +247,6 @@ public final class Jobs {
     tx.sql("SELECT 1 FROM attempts WHERE job_id=? FOR UPDATE", jobId).query((_, _) -> true).list();
   }
 
-  /** Returns the subset of the ids that belong to stored attempts. */
   public static Set<Long> known(Transaction tx, Set<Long> jobIds) {
     return Set.copyOf(
         tx.sql("SELECT job_id FROM attempts WHERE job_id=ANY(?)")
@@ -258,7 +255,6 @@ public final class Jobs {
             .list());
   }
 
-  /** Returns the devices assigned to the given attempts. */
   public static Set<Address> devices(Transaction tx, Set<Long> jobIds) {
     return Set.copyOf(
         tx.sql("SELECT DISTINCT device FROM attempts WHERE job_id=ANY(?) AND device IS NOT NULL")
@@ -281,8 +277,8 @@ public final class Jobs {
   }
 
   /**
-   * Returns refunded attempts whose stake is still locked, although their liability window ended
-   * before this time.
+   * Returns refunded attempts whose stake is still locked, although their liability window (the
+   * time in which a FRAUD verdict is still possible) ended before {@code beforeS}.
    */
   public static List<Attempt> locked(Transaction tx, long beforeS, int max) {
     return tx.sql(
@@ -302,8 +298,8 @@ public final class Jobs {
   }
 
   public static int setChecked(Transaction tx, List<Long> jobIds) {
-    // Skip rows that the chain follower has locked, to avoid a deadlock. They are checked again
-    // later.
+    // Skip rows that another transaction has locked, to avoid a deadlock with the storing of chain
+    // events. Those attempts are checked again later.
     return tx.sql(
             "UPDATE attempts SET result_checked=true WHERE job_id IN (SELECT job_id FROM attempts WHERE job_id=ANY(?) FOR UPDATE SKIP LOCKED)")
         .param(jobIds.toArray(Long[]::new))
@@ -366,7 +362,6 @@ public final class Jobs {
         .orElse(false);
   }
 
-  /** Returns the order's hardware requirements. */
   public static HardwareAsk hardware(Transaction tx, Bytes32 orderHash) {
     return tx.sql("SELECT hardware FROM jobs WHERE order_hash=?", orderHash)
         .query((row, _) -> HardwareText.ask(row.getString(1)))
@@ -377,7 +372,7 @@ public final class Jobs {
   /**
    * Counts the GPUs of an unshared device that jobs use or have been promised.
    *
-   * @param unit the offer's unit; interruptible rentals count as free only for per-second offers
+   * @param unit the offer's pricing unit; for per-second offers, interruptible jobs are not counted
    */
   public static int cardsTaken(Transaction tx, Address device, int unit) {
     return tx.sql(
@@ -404,14 +399,14 @@ public final class Jobs {
         .orElse(false);
   }
 
-  /** Records that a metered job has left its machine. Returns true only the first time. */
+  /** Records that a metered job has stopped using its machine. Returns true only the first time. */
   public static boolean vacate(Transaction tx, long jobId) {
     return JobIds.isMetered(jobId)
         && tx.sql("UPDATE attempts SET vacated=true WHERE job_id=? AND NOT vacated", jobId).update()
             > 0;
   }
 
-  /** Counts the jobs that have left the device's machine but are still running on chain. */
+  /** Counts the device's jobs that have stopped locally but are still RUNNING on chain. */
   public static int vacated(Transaction tx, Address device) {
     return tx.sql(
             "SELECT count(*) FROM attempts WHERE device=? AND NOT settled AND vacated AND chain_state=?",
@@ -421,7 +416,7 @@ public final class Jobs {
         .single();
   }
 
-  /** Devices that had an earlier attempt at this order. */
+  /** Returns the devices of the order's attempts with a number below {@code before}. */
   public static Set<Address> devicesTried(Transaction tx, Bytes32 orderHash, int before) {
     return attempts(tx, orderHash).stream()
         .filter(a -> a.attempt() < before)

@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One coordinator's handle on a lease. {@link #held} is only a hint that avoids wasted work. Work
- * that must not run twice belongs in {@link #fenced}, which checks the lease in the database.
+ * One coordinator's handle on a lease, the time-limited exclusive right to run a task. {@link
+ * #held} is only a hint that avoids wasted work. Work that must not run twice belongs in {@link
+ * #fenced}, which checks the lease in the database.
  */
 public final class Lease implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
@@ -39,7 +40,7 @@ public final class Lease implements AutoCloseable {
     long askedAtNanos = System.nanoTime();
     Optional<Long> got =
         database.transaction(tx -> {
-          // No flush is needed: any later write that depends on the lease flushes this one too.
+          // Skip the disk flush: a later write that depends on the lease flushes this commit too.
           tx.sql("SET LOCAL synchronous_commit=off").update();
           return Leases.take(tx, name, holder, term);
         });
@@ -67,7 +68,6 @@ public final class Lease implements AutoCloseable {
     return held && System.nanoTime() - validUntilNanos < 0;
   }
 
-  /** Wraps the step so that it runs only while this coordinator holds the lease. */
   public Runnable whileHeld(Runnable step) {
     return () -> {
       if (held()) {

@@ -19,7 +19,7 @@ public final class LeaseManager implements AutoCloseable {
   private final String holder = UUID.randomUUID().toString();
   private final List<Lease> leases = new CopyOnWriteArrayList<>();
 
-  /** Tells the other coordinators that this one would take over their leases. */
+  /** A lease whose only purpose is to show other coordinators that this one can take over. */
   private final Lease presence;
 
   private boolean isReady;
@@ -42,7 +42,7 @@ public final class LeaseManager implements AutoCloseable {
     return lease;
   }
 
-  /** Acquires free leases and renews held ones, or releases them if there is a successor. */
+  /** Acquires or renews all leases. Releases them instead if {@link #hasSuccessor} is true. */
   public synchronized void renew() {
     if (resigned) {
       findSuccessor();
@@ -58,7 +58,10 @@ public final class LeaseManager implements AutoCloseable {
     presence.renew();
   }
 
-  /** From the next renewal on, holds leases only while no other coordinator would take them. */
+  /**
+   * Starts handing the leases over. From the next renewal on, this coordinator holds leases only
+   * while no other coordinator is available to take them.
+   */
   public synchronized void resign() {
     resigned = true;
     presence.close();

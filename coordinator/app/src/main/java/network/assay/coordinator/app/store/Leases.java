@@ -69,7 +69,7 @@ public final class Leases {
         .single();
   }
 
-  /** Deletes expired leases. This resets their fencing tokens, so nothing may rely on those. */
+  /** Deletes the expired leases with this name prefix, which also resets their fencing tokens. */
   public static void deleteExpired(Transaction tx, String namePrefix) {
     tx.sql(
             "DELETE FROM leases WHERE starts_with(name, ?) AND expires_at<clock_timestamp()",
@@ -77,7 +77,6 @@ public final class Leases {
         .update();
   }
 
-  /** Releases a lease early, so that another holder can take it at once. */
   public static void release(Transaction tx, String name, String holder) {
     tx.sql(
             "UPDATE leases SET expires_at=clock_timestamp() - interval '1 second'"

@@ -33,7 +33,10 @@ public final class Notes {
         .list();
   }
 
-  /** Returns whichever of the two phases a coordinator noted last, or "" for neither. */
+  /**
+   * Returns {@code one} or {@code other}, whichever is the phase of the job's more recent
+   * coordinator note. Returns "" if no such note exists.
+   */
   public static String last(Transaction tx, long jobId, String one, String other) {
     List<String> newest =
         tx.sql(

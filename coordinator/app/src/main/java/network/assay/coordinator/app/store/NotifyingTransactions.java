@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public record NotifyingTransactions(Transactions transactions, Runnable committed)
     implements Transactions {
 
-  /** Adapts the database for the contracts/client module, without a callback. */
+  /** Creates an adapter from the database to {@code Transactions}, without a callback. */
   public NotifyingTransactions(Database database) {
     this(
         new Transactions() {

@@ -30,14 +30,12 @@ public final class Offers {
       models = Set.copyOf(models);
     }
 
-    /** Creates the offer of a node that declares no hardware. */
     public Standing(
         Bytes32 offerHash, Offer offer, Signature signature, String name, Set<Bytes32> models) {
       this(offerHash, offer, signature, name, models, NodeClaims.NOTHING);
     }
   }
 
-  /** An offer and its device's signature. */
   public record Signed(Offer offer, Signature signature) {}
 
   private static Standing standing(ResultSet row) throws SQLException {
@@ -60,7 +58,6 @@ public final class Offers {
         .list();
   }
 
-  /** Returns the device's current offer for this unit. */
   public static Optional<Standing> of(Transaction tx, Address device, int unit) {
     return tx.sql(
             "SELECT offer_hash, words, signature, name, models, hardware FROM offers"
@@ -72,7 +69,7 @@ public final class Offers {
   }
 
   /**
-   * Stores the offer, replacing the device's previous offer of the same unit.
+   * Stores the offer, replacing the device's previous offer with the same pricing unit.
    *
    * @return false if the stored offer has a higher nonce, and is therefore kept
    */
@@ -102,7 +99,7 @@ public final class Offers {
         == 1;
   }
 
-  /** Deletes the unit's offers that expired before this chain time; returns their hashes. */
+  /** Deletes this pricing unit's expired offers, by chain time, and returns their hashes. */
   public static List<Bytes32> dropExpired(Transaction tx, int unit, long nowS) {
     return tx.sql("DELETE FROM offers WHERE expiry_s<? AND unit=? RETURNING offer_hash", nowS, unit)
         .query((row, _) -> Bytes32.of(row.getBytes(1)))

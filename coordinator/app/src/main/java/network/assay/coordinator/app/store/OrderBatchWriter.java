@@ -32,7 +32,6 @@ public final class OrderBatchWriter {
       Duration openAfter,
       HardwareAsk hardware,
       Optional<Backups.Backup> backup) {
-    /** Creates an order that is opened at once and has no hardware requirements. */
     public NewOrder(
         Job job, byte[] input, Offers.Standing offer, Notes.Note note, Outbox.Entry open) {
       this(job, input, offer, note, open, Duration.ZERO, HardwareAsk.ANY, Optional.empty());

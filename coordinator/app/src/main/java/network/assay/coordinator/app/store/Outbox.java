@@ -33,12 +33,12 @@ public final class Outbox {
     GIVE_BACK,
     OPEN_SESSION,
     CLAIM_VOUCHERS,
-    /** The approval or the deposit of a complaint's bond. */
+    /** The token approval or the deposit for the bond that a complaint requires. */
     FUND_BOND,
     COMPLAIN,
-    /** The draw of a panel, the closing of a case without a ruling, or the settling of a bond. */
+    /** A step of an appeal: drawing its panel, closing it without a ruling, or settling a bond. */
     ADVANCE_CASE,
-    /** The release of a stake lock after the liability window. */
+    /** The unlocking of a provider's stake once a refunded job can no longer be judged FRAUD. */
     RELEASE_LOCK
   }
 
@@ -61,7 +61,7 @@ public final class Outbox {
   /**
    * Queues a transaction with a delay. Returns false if its key already exists.
    *
-   * @param after how long it waits for {@link #replace}; zero for no wait
+   * @param after the delay before sending, during which {@link #replace} can change the call
    */
   public static boolean add(Transaction tx, Entry entry, long nowMs, Duration after) {
     return tx.sql(
@@ -126,7 +126,7 @@ public final class Outbox {
         > 0;
   }
 
-  /** Like {@link #withdraw}, but only for transactions that {@link #replace} could change. */
+  /** Like {@link #withdraw}, but cancels only transactions that were queued with a delay. */
   public static boolean withdrawWaiting(
       Transaction tx, long jobId, Kind kind, String reason, long nowMs) {
     return tx.sql(
@@ -176,7 +176,6 @@ public final class Outbox {
         .update();
   }
 
-  /** Releases all claims of the holder. */
   public static void release(Transaction tx, String holder) {
     tx.sql(
             "UPDATE outbox SET claimed_by=NULL, claimed_until=NULL WHERE state='DUE' AND claimed_by=?",
@@ -191,7 +190,6 @@ public final class Outbox {
    */
   public record End(String state, @Nullable String txHash, @Nullable String reason) {}
 
-  /** Returns the entry with this key, in any state. */
   public static Optional<Entry> find(Transaction tx, String key) {
     return tx.sql("SELECT key, kind, job_id, target, calldata FROM outbox WHERE key=?", key)
         .query((row, _) -> read(row))
@@ -204,7 +202,7 @@ public final class Outbox {
         .optional();
   }
 
-  /** Returns whether the job has a transaction of this kind in state DUE. */
+  /** Returns whether the job has a pending (DUE) transaction of this kind. */
   public static boolean owes(Transaction tx, long jobId, Kind kind) {
     return !tx.sql(
             "SELECT 1 FROM outbox WHERE job_id=? AND kind=? AND state='DUE'", jobId, kind.name())
@@ -226,7 +224,6 @@ public final class Outbox {
         .list();
   }
 
-  /** Counts the job's failed transactions of this kind. */
   public static int failures(Transaction tx, long jobId, Kind kind) {
     return tx.sql(
             "SELECT 1 FROM outbox WHERE job_id=? AND kind=? AND state='FAILED'", jobId, kind.name())
@@ -235,7 +232,10 @@ public final class Outbox {
         .size();
   }
 
-  /** Counts the job's transactions of this kind in any state, to number the next key. */
+  /**
+   * Counts the job's transactions of this kind in any state. Callers use the count to build a
+   * unique key for the next outbox entry.
+   */
   public static int count(Transaction tx, long jobId, Kind kind) {
     return tx.sql("SELECT 1 FROM outbox WHERE job_id=? AND kind=?", jobId, kind.name())
         .query((_, _) -> true)

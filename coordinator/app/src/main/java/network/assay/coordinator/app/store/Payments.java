@@ -17,7 +17,6 @@ public final class Payments {
 
   private Payments() {}
 
-  /** The progress of a payment. */
   public enum State {
     /** The transfer is pending, or the order has not been accepted yet. */
     PAYING,
@@ -32,7 +31,7 @@ public final class Payments {
   /**
    * A payment for one order.
    *
-   * @param quote the digest of the quote whose hold the order uses; zero for none
+   * @param quote the digest of the quote that reserved capacity for the order; zero for none
    * @param refundableAt the chain time in seconds after which unused funds can be refunded
    * @param reason why the payment was rejected, or why its order has not been accepted yet
    */
@@ -48,7 +47,10 @@ public final class Payments {
       long refundableAt,
       State state,
       @Nullable String reason) {
-    /** Returns a refused copy with only the data for a refund, which frees the identifier. */
+    /**
+     * Returns a copy in state REFUSED that keeps only the data needed for a refund. The copy has no
+     * identifier, so the payer can use that identifier again.
+     */
     public Payment refused(String why) {
       return new Payment(
           orderHash,
@@ -80,7 +82,10 @@ public final class Payments {
         row.getString(11));
   }
 
-  /** Stores a payment. Returns false if its order or its payer's identifier already has one. */
+  /**
+   * Stores a payment. Returns false if a payment exists for the same order, or with the same payer
+   * and identifier.
+   */
   public static boolean add(Transaction tx, Payment payment, long nowMs) {
     return tx.sql(
                 "INSERT INTO payments(order_hash, payer, payload_hash, identifier, order_words, spec,"
@@ -122,7 +127,6 @@ public final class Payments {
         .optional();
   }
 
-  /** Returns the payments in state PAYING, oldest first. */
   public static List<Payment> paying(Transaction tx, int max) {
     return tx.sql(ROW + "WHERE state='PAYING' ORDER BY created_at_ms LIMIT ?", max)
         .query((row, _) -> read(row))

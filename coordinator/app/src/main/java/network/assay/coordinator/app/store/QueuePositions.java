@@ -2,7 +2,7 @@ package network.assay.coordinator.app.store;
 
 import java.util.List;
 
-/** Stores the queue positions of attempts that wait for a node, as the keeper reports them. */
+/** Stores the queue positions of job attempts that wait for a free node. */
 public final class QueuePositions {
   private QueuePositions() {}
 
@@ -14,10 +14,11 @@ public final class QueuePositions {
    */
   public record Place(long position, long estimateMs) {}
 
-  /** An attempt in the queue. */
   public record Queued(long jobId, Place place) {}
 
-  /** Replaces the stored queue. It is rewritten after each change, so it is not flushed. */
+  /**
+   * Replaces the stored queue. The commit skips the disk flush, as the queue is rewritten often.
+   */
   public static void put(Transaction tx, List<Queued> queue) {
     tx.sql("SET LOCAL synchronous_commit=off").update();
     tx.sql("DELETE FROM queue").update();

@@ -9,8 +9,8 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * Stores the holds of unpaid quotes, which coordinators on one database share. A paid order does
- * not depend on its hold, so these rows need not survive a database crash.
+ * Stores holds (capacity reserved for unpaid quotes), which coordinators on one database share. A
+ * paid order does not depend on its hold, so these rows need not survive a database crash.
  */
 public final class QuoteRows {
   private QuoteRows() {}
@@ -36,7 +36,6 @@ public final class QuoteRows {
         row.getLong(5));
   }
 
-  /** Stores a hold for other coordinators to read, unless it already exists. */
   public static void put(Transaction tx, Row row) {
     quick(tx);
     tx.sql(

@@ -18,7 +18,7 @@ public final class Recovery {
     tx.sql("UPDATE served SET rebuild_to=greatest(rebuild_to, ?)", head).update();
   }
 
-  /** Returns the last block whose unknown orders are adopted, or -1 for none. */
+  /** Returns the last block from which orders missing in the database are recovered, or -1. */
   public static long rebuildTo(Transaction tx) {
     return tx.sql("SELECT rebuild_to FROM served")
         .query((row, _) -> row.getLong(1))
