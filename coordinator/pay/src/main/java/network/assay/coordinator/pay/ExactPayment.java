@@ -15,7 +15,6 @@ public record ExactPayment(TransferAuthorization authorization, AccountSignature
     implements WalletPayment {
   public static final String SCHEME = "exact";
 
-  /** Reads the scheme's payload. */
   public static ExactPayment of(PaymentPayload payment) {
     return of(payment.payload());
   }

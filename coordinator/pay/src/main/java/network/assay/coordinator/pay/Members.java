@@ -51,7 +51,7 @@ final class Members {
     return text(in, name, charsMax).toLowerCase(Locale.ROOT);
   }
 
-  /** The signature of a key, or of a contract wallet. */
+  /** Reads a signature made either by an ordinary private key or by a contract wallet. */
   static AccountSignature accountSignature(JsonNode in, String name) {
     return AccountSignature.fromHex(
         withStandardV(hex(in, name, 2 + 2 * AccountSignature.BYTES_MAX)));

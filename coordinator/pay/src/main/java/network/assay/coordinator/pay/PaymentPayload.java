@@ -31,11 +31,7 @@ public record PaymentPayload(
     return read(in, Keccak.hash(header.getBytes(UTF_8)));
   }
 
-  /**
-   * Parses a payment from a request body.
-   *
-   * @param in an object of type PaymentPayload
-   */
+  /** Parses a payment that was sent as a JSON object in a request body. */
   public static PaymentPayload read(JsonNode in) {
     return read(in, Keccak.hash(X402.JSON.writeValueAsBytes(in)));
   }

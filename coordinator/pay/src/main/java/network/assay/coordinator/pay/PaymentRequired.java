@@ -37,13 +37,11 @@ public record PaymentRequired(
     accepts = List.copyOf(accepts);
   }
 
-  /** For a request that names no model. */
   public PaymentRequired(
       String error, String url, String description, String mimeType, List<Requirements> accepts) {
     this(error, url, description, mimeType, accepts, "");
   }
 
-  /** Encodes this message as the header's value. */
   public String encode() {
     ObjectNode out = X402.JSON.createObjectNode();
     out.put("x402Version", X402.VERSION);

@@ -30,7 +30,7 @@ public record Requirements(
   /** The key in {@code extra} whose value specifies when a payment is settled. */
   public static final String FLOW = "paymentFlow";
 
-  /** The payment is settled before the request is served. */
+  /** The value of {@link #FLOW} for a payment that is settled before the request is served. */
   public static final String UPFRONT = "upfront";
 
   private static final int EXTRA_MAX = 16;

@@ -21,9 +21,9 @@ public record SessionPayment(
   public static final String SCHEME = "assay-session";
 
   /**
-   * A session's Order and its funding: either the consumer's signature (payment lane 1), or a
-   * transfer by any payer to the Order's deposit address (lane 4). The latter gives a budget to a
-   * program whose key is the consumer and has no funds of its own.
+   * A session's Order and its funding. The funding is either the consumer's signature (payment
+   * method 1), or a transfer by any payer to the Order's deposit address (method 4). A deposit lets
+   * a payer give a budget to a program that signs as the consumer but has no funds.
    *
    * @param validBefore exclusive, Unix seconds; for a deposit, the time when it becomes refundable
    * @param payment the consumer's signature, or {@link Signature#NONE} for a deposit
@@ -32,7 +32,6 @@ public record SessionPayment(
   public record Opening(
       Order order, BigInteger validBefore, Signature payment, Optional<ExactPayment> transfer) {}
 
-  /** Reads the scheme's payload. */
   public static SessionPayment of(JsonNode payload) {
     JsonNode voucher = payload.path("voucher");
     JsonNode open = payload.path("open");

@@ -20,7 +20,6 @@ public record SettlementResponse(
     Optional<String> errorReason,
     Optional<BigInteger> amount,
     java.util.SortedMap<String, String> extra) {
-  /** Creates the response for a successful payment. */
   public static SettlementResponse paid(
       String transaction, String network, Address payer, BigInteger amount) {
     return new SettlementResponse(
@@ -32,7 +31,6 @@ public record SettlementResponse(
         java.util.Collections.emptySortedMap());
   }
 
-  /** Creates the response for a failed payment. */
   public static SettlementResponse failed(String network, Address payer, String reason) {
     return new SettlementResponse(
         "",
@@ -58,7 +56,6 @@ public record SettlementResponse(
     return out;
   }
 
-  /** Encodes this response as the header's value. */
   public String encode() {
     return X402.encode(toJson());
   }

@@ -33,7 +33,7 @@ public record Tickets(long highest, long used) {
     return (used & bit) == 0 ? Optional.of(new Tickets(highest, used | bit)) : Optional.empty();
   }
 
-  /** Whether the ticket is among the latest ones, and was taken. */
+  /** Whether the ticket is inside the sliding window and marked as used. */
   public boolean isTaken(long ticket) {
     return !release(ticket).equals(this);
   }

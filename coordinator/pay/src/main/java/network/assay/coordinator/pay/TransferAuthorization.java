@@ -31,7 +31,7 @@ public record TransferAuthorization(
     var _ = TYPE.encode(from, to, value, validAfter, validBefore, nonce);
   }
 
-  /** Parses the canonical encoding. */
+  /** Parses the ABI encoding, which has one 32-byte word for each field. */
   public static TransferAuthorization fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new TransferAuthorization(

@@ -49,7 +49,7 @@ public record UptoPayment(
   public static final Address PERMIT2 =
       Address.fromHex("0x000000000022d473030f116ddee9f6b43ac78ba3");
 
-  /** x402's UptoPermit2Proxy, the same on every chain. */
+  /** The address of x402's UptoPermit2Proxy contract, which is the same on every chain. */
   public static final Address PROXY = Address.fromHex("0x4020a4f3b7b90cca423b9fabcc0ce57c6c240002");
 
   private static final StructType PERMITTED =
@@ -89,7 +89,7 @@ public record UptoPayment(
       BigInteger deadline,
       Signature signature) {}
 
-  /** Reads the scheme's payload and its extension. */
+  /** Parses an "upto" payment, including its optional {@link #APPROVAL} extension. */
   public static UptoPayment of(PaymentPayload payment) {
     JsonNode in = payment.payload().path("permit2Authorization");
     JsonNode permitted = in.path("permitted");
@@ -174,11 +174,7 @@ public record UptoPayment(
     return Keccak.hash(new byte[] {0x19, 0x01}, domain.toArray(), struct.toArray());
   }
 
-  /**
-   * Calldata for {@link #PROXY} that moves a part of the maximum.
-   *
-   * @param amount token base units
-   */
+  /** Returns the calldata for {@link #PROXY} that transfers {@code amount} token base units. */
   public byte[] settle(BigInteger amount) {
     Bytes words = Bytes.start();
     approval.ifPresent(given ->

@@ -14,7 +14,6 @@ public sealed interface WalletPayment permits ExactPayment, UptoPayment {
 
   AccountSignature signature();
 
-  /** The digest that the payer signs. */
   Bytes32 digest(Eip712Domain token);
 
   /**
@@ -29,7 +28,8 @@ public sealed interface WalletPayment permits ExactPayment, UptoPayment {
       Requirements want, long nowS, BlockPace pace, Supplier<Optional<String>> signatureCheck);
 
   /**
-   * Validates a payment signed by a plain key. A contract wallet would need a chain request.
+   * Validates a payment signed by an ordinary private key. Contract wallets are not supported,
+   * because checking their signatures needs a chain request.
    *
    * @param token the asset's EIP-712 domain
    */

@@ -19,7 +19,7 @@ public final class X402 {
   public static final String SIGNATURE = "PAYMENT-SIGNATURE";
   public static final String RESPONSE = "PAYMENT-RESPONSE";
 
-  /** Below the HTTP server's limit for all headers together. */
+  /** The longest payment header. It is below the HTTP server's limit for all headers together. */
   public static final int HEADER_CHARS_MAX = 12 * 1024;
 
   static final JsonMapper JSON =

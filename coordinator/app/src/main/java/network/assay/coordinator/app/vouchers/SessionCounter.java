@@ -35,13 +35,13 @@ import network.assay.coordinator.pay.SessionPayment;
  * request returns the same response while that is cached.
  */
 public final class SessionCounter {
-  /** The most voucher uses in one group commit. */
+  /** The most voucher uses that are stored in one database transaction. */
   private static final int TOGETHER_MAX = 256;
 
-  /** The size of the response cache. */
+  /** The most responses in the cache. */
   private static final int ANSWERS_MAX = 2_000;
 
-  /** The size limit of a response. The embeddings of one request have 24 kB. */
+  /** A response's size limit. It suffices for one request's embeddings, which need about 24 kB. */
   private static final int ANSWER_BYTES_MAX = ChatAnswer.BYTES_MAX;
 
   private static final int SESSIONS_MAX = 10_000;
@@ -131,7 +131,10 @@ public final class SessionCounter {
     }
   }
 
-  /** The replica that took this voucher may have died before the consumer had its answer. */
+  /**
+   * Returns the earlier response to a voucher that is already used. The replica that accepted the
+   * voucher may have crashed before the consumer received that response.
+   */
   private Sold repeat(Session session, long ticket, SessionPayment paid, Work work) {
     if (session.state() == State.OPENING) {
       throw PaymentSessionService.gone(session);

@@ -9,7 +9,7 @@ import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.Signature;
 
-/** Devices that serve sessions, whichever replica they are connected to. */
+/** Provides access to the devices that serve sessions, on any replica of the coordinator. */
 public interface SessionDevices {
   /** A current offer that is priced per request. */
   record Standing(Offer offer, Bytes32 offerHash) {}
@@ -35,7 +35,7 @@ public interface SessionDevices {
       byte[] input,
       boolean longPassages) {}
 
-  /** The cheapest device that has the model ready. */
+  /** Returns the offer of the cheapest device that has the model ready, if there is one. */
   Optional<Standing> cheapest(Bytes32 model);
 
   /** Whether the device embeds long passages; an older agent would split them. */
@@ -50,7 +50,8 @@ public interface SessionDevices {
   CompletableFuture<Done> serve(Address device, Request request);
 
   /**
-   * Asks again with a voucher that was already passed on. Empty if it has bought another request.
+   * Asks the device again for its response to a voucher that was already sent to it. The result is
+   * empty if the device refuses, for example because the voucher paid for another request.
    */
   default CompletableFuture<Optional<Done>> repeat(Address device, Request request) {
     return CompletableFuture.completedFuture(Optional.empty());

@@ -77,7 +77,8 @@ public final class SessionKeeper {
   private void look(Session session, long nowS, List<Owed> owed) {
     RateFacts job = chain.metered().orElseThrow().job(session.jobId());
     if (job.state() == JobState.NONE) {
-      // A reorg dropped the opening. It is resent, but its funds may have been spent by then.
+      // A reorg dropped the session's opening transaction. That transaction is resent, but can fail
+      // if the consumer has spent the funds meanwhile.
       set(session, State.OPENING, session.expiresAt());
       return;
     }
@@ -86,7 +87,7 @@ public final class SessionKeeper {
       return;
     }
     if (job.runUntil() != session.expiresAt()) {
-      set(session, State.OPEN, job.runUntil()); // its consumer stopped it
+      set(session, State.OPEN, job.runUntil()); // the consumer stopped the session early
     }
     BigInteger due = session.price().multiply(BigInteger.valueOf(session.tickets().highest()));
     boolean over = nowS > job.runUntil();

@@ -77,9 +77,9 @@ public class BuyPage {
   }
 
   /**
-   * Quotes a job. The server receives only the root and the length of its input.
+   * Quotes a job. The server receives only the input's hash and length, not the input.
    *
-   * @param text the specification
+   * @param text the job's specification
    * @param price the price limit, as typed
    * @param owner the only provider that may do the work; empty for any
    */

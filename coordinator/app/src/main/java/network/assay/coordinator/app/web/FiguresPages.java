@@ -35,7 +35,7 @@ public class FiguresPages {
   private static final int NODE_PAGES_MAX = 100;
   private static final int HOURS_SHOWN = 48;
 
-  /** A device counts as on offer if it was seen within this time before the newest block. */
+  /** A device is shown as "on offer" if it was seen within this time before the newest block. */
   private static final long NOW_S = 60;
 
   /** The selectable time spans: their labels and lengths in days. */
@@ -74,7 +74,10 @@ public class FiguresPages {
     return out.asked();
   }
 
-  /** Returns the last days, but none before the first device, which would look like no sales. */
+  /**
+   * Returns the span of the last {@code days} days. It never starts before the first device
+   * appeared, because that empty period would look like a lack of sales.
+   */
   private static Asked since(Period newest, long days) {
     long toS = newest.through().atS() + 1;
     return new Asked(Optional.of(Math.max(newest.beginS(), toS - days * 86_400)), Optional.of(toS));
@@ -115,7 +118,7 @@ public class FiguresPages {
     return "network";
   }
 
-  /** Returns an hour, a minute or a second: the largest unit that the longest value reaches. */
+  /** Returns the chart's unit in seconds: the largest of 3,600, 60 and 1 that a value reaches. */
   private static long timeUnitS(List<Long> valuesS) {
     long longestS = valuesS.stream().max(Long::compare).orElse(0L);
     if (longestS >= 3_600) {
@@ -176,7 +179,7 @@ public class FiguresPages {
 
   private record EndingsOf(Address provider) {}
 
-  /** A device's newest windows and audits. */
+  /** A device's newest windows (batches of inference responses) and audits. */
   public record Audited(List<WindowLine> windows, List<AuditLine> audits) {}
 
   private static Address address(String text) {
@@ -188,7 +191,7 @@ public class FiguresPages {
     }
   }
 
-  /** The model that a node reports, else its telemetry class, else its registered class. */
+  /** Returns a node's hardware name: its reported model, telemetry class or registered class. */
   public static String model(NodeLine node) {
     return node.telemetry()
         .filter(_ -> node.model().isEmpty())
@@ -207,7 +210,7 @@ public class FiguresPages {
     };
   }
 
-  /** Millionths of an hour as hours, rounded down to two decimals. */
+  /** Formats a duration given in millionths of an hour as hours, rounded down to two decimals. */
   public static String hours(long micros) {
     return BigDecimal.valueOf(micros, 6).setScale(2, RoundingMode.DOWN).toPlainString();
   }

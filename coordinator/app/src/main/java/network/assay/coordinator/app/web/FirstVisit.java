@@ -96,7 +96,7 @@ public final class FirstVisit implements AutoCloseable {
     }
   }
 
-  /** Returns the response body, or an empty string without a request after closing. */
+  /** Sends a request and returns the body. After {@link #close}, sends nothing and returns "". */
   private String send(HttpClient http, HttpRequest request)
       throws IOException, InterruptedException {
     return over ? "" : http.send(request, BodyHandlers.ofString()).body();

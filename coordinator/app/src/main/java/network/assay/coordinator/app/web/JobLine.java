@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
  * One entry in a job's timeline.
  *
  * @param at time of day in UTC
- * @param proved true for an event on chain, false for an unverified note
+ * @param proved true for an event on chain, false for an unverified status message (a "note")
  * @param tx hash of the transaction; empty for none
  */
 public record JobLine(String at, boolean proved, String source, String text, String tx) {
@@ -28,7 +28,9 @@ public record JobLine(String at, boolean proved, String source, String text, Str
   private static final Pattern CODES = Pattern.compile("^([A-Z_]{4,}: )+");
   private static final Pattern ADDRESS = Pattern.compile("(0x[0-9a-f]{8})[0-9a-f]{32}\\b");
 
-  /** The text shown for a note of each phase. It replaces the text of a coordinator's note. */
+  /**
+   * The display text for each phase. It is used for the coordinator's notes and for blank notes.
+   */
   private static final Map<String, String> PHASES =
       Map.of(
           "TAKEN", "the coordinator received your order",
@@ -38,16 +40,19 @@ public record JobLine(String at, boolean proved, String source, String text, Str
           "EVIDENCE", "the provider sent its evidence to the oracles",
           "OPENING", "the oracles are checking samples of the work");
 
-  /** Notes that only repeat an event of the chain. */
+  /** The phases whose notes are hidden, because they only repeat an on-chain event. */
   private static final Set<String> REPEATED = Set.of("PROMISED", "ACCEPTED", "DONE");
 
   private static final Set<String> OF_VERIFICATION =
       Set.of("EVIDENCE", "OPENING", "LockHeld", "LockReleased");
 
-  /** Events that changed nothing for the consumer. */
+  /** On-chain events that are hidden, because they change nothing for the consumer. */
   private static final Set<String> INTERNAL = Set.of("VoucherSkipped", "VerdictSkipped");
 
-  /** Builds an attempt's timeline. Block times are in seconds, so chain events sort last in one. */
+  /**
+   * Builds an attempt's timeline, sorted by second. Within a second, on-chain events come last,
+   * because block times have no milliseconds.
+   */
   static List<JobLine> of(JsonNode attempt, JobKind kind) {
     Set<String> said = new HashSet<>();
     List<JsonNode> lines = attempt.path("timeline").valueStream().toList();

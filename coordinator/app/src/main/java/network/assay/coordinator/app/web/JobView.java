@@ -140,7 +140,7 @@ public record JobView(
     return byBuyer ? JobKind.UNVERIFIED : JobKind.VERIFIED;
   }
 
-  /** An order that ended early shows only the stages that it reached. */
+  /** Returns the stage labels. An order that ended early shows only the stages that it reached. */
   private static List<String> stages(JobKind kind, JsonNode attempt) {
     if (!ENDED_WITHOUT_VERDICT.contains(text(attempt, "state"))) {
       return kind.stages();
@@ -153,9 +153,7 @@ public record JobView(
         : List.of("Sent", "Ended");
   }
 
-  /**
-   * @param byBuyer whether the job has the grade "accepted", so that no oracle verifies it
-   */
+  /** Describes a job's state. {@code byBuyer} means grade "accepted", which no oracle verifies. */
   private static Telling telling(String state, String verdict, boolean ready, boolean byBuyer) {
     return switch (state) {
       case "SUBMITTED" ->
@@ -251,7 +249,9 @@ public record JobView(
             .formatted(time(attempt, "deadlineS")));
   }
 
-  /** Describes a verdict given after the refund. Neither it nor a dispute affects the refund. */
+  /**
+   * Describes a verdict given after the job was refunded. No verdict or dispute undoes a refund.
+   */
   private static Telling afterRefund(String state, String verdict) {
     return new Telling(
         4,

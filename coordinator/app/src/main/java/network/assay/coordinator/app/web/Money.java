@@ -12,15 +12,15 @@ public final class Money {
 
   private Money() {}
 
-  /** Base units as dollars, such as {@code $0.80}. */
+  /** Formats an amount in base units as dollars, such as {@code $0.80}. */
   public static String text(BigInteger baseUnits) {
     return Units.dollars(baseUnits);
   }
 
   /**
-   * Reads the dollars that a person typed, as base units.
+   * Parses a dollar amount that a user typed, and returns it in base units.
    *
-   * @throws RefusedException MALFORMED_NUMBER
+   * @throws RefusedException MALFORMED_NUMBER if the text is not a valid amount
    */
   static BigInteger read(String typed) {
     try {

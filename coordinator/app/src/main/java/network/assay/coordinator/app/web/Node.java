@@ -38,7 +38,10 @@ public record Node(
         shown.view().concurrentLeft() > 0);
   }
 
-  /** Whether the offer has this model or capability, class and grade. Ignores price and load. */
+  /**
+   * Whether the offer is fixed-price and has the requested model or capability ({@code readiness}),
+   * device class and grade. The price and the device's load are ignored.
+   */
   static boolean does(Shown shown, Bytes32 readiness, Optional<Bytes32> deviceClass, Grade grade) {
     Offer offer = shown.standing().offer();
     return offer.unit() == Offer.FIXED

@@ -37,7 +37,7 @@ public class OrderPage {
   @GetMapping("/jobs/{order}/now")
   String now(@PathVariable("order") String order, HttpServletResponse response, Model model) {
     fill(order, response, model);
-    model.addAttribute("beside", "true"); // htmx swaps in a second fragment by its id
+    model.addAttribute("beside", "true"); // adds a second fragment, which htmx swaps by its id
     return "job-now";
   }
 

@@ -19,7 +19,7 @@ public final class PageFormats {
 
   private PageFormats() {}
 
-  /** Seconds as hours, or minutes below one hour: {@code 3.5 h}, {@code 12 min}, {@code 40 s}. */
+  /** Formats a duration, such as {@code 3.5 h}, {@code 12 min} or {@code 40 s}. */
   public static String time(long seconds) {
     if (seconds < 60) {
       return seconds + " s";
@@ -45,12 +45,11 @@ public final class PageFormats {
     return number(number) + " " + noun + (number == 1 ? "" : "s");
   }
 
-  /** A number with commas between thousands. */
   public static String number(long number) {
     return String.format(Locale.ENGLISH, "%,d", number);
   }
 
-  /** A measured rate, rounded down: {@code 94.2 Mbit/s}. */
+  /** Formats a rate given in kbit/s, rounded down: {@code 94.2 Mbit/s}. */
   public static String rate(long kbit) {
     return BigDecimal.valueOf(kbit / 100, 1) + " Mbit/s";
   }

@@ -41,7 +41,7 @@ public class PageFrame {
     return deployment;
   }
 
-  /** The source of deposit addresses, or null if this deployment has none. */
+  /** Returns the calculator of deposit addresses, or null if this deployment has none. */
   @ModelAttribute("deposits")
   @Nullable DepositAddresses deposits() {
     return Deposits.of(deployment).orElse(null);
@@ -77,13 +77,13 @@ public class PageFrame {
     return Invitations.exist(deployment);
   }
 
-  /** The value of {@code --network}, quoted for a shell; empty if no description is served. */
+  /** Returns the shell-quoted value of {@code --network}; empty without a network description. */
   @ModelAttribute("networkAddress")
   String networkAddress() {
     return description.served().flatMap(PageFrame::address).map(ShellWords::quote).orElse("");
   }
 
-  /** What a command needs to reach this network, with a leading space. */
+  /** Returns the {@code --network} option for sample commands, with a leading space, or "". */
   @ModelAttribute("networkOption")
   String networkOption(@ModelAttribute(name = "networkAddress", binding = false) String address) {
     return address.isEmpty() ? "" : " --network " + address;
@@ -93,7 +93,7 @@ public class PageFrame {
     return network.coordinator().map(url -> url + "#" + network.id());
   }
 
-  /** The layout's minimal attributes for error pages, to which Spring adds no attributes. */
+  /** Returns the layout's minimal attributes for error pages, where Spring does not add them. */
   Map<String, Object> bare() {
     return Map.of("deployment", deployment());
   }

@@ -31,7 +31,7 @@ public class PageProblems {
 
   @ExceptionHandler({ChainUnavailable.class, StoreException.class})
   String unavailable(Exception e, HttpServletResponse response, Model model) {
-    LOG.warn("a page failed: {}", e.getMessage()); // the health check shows when it began
+    LOG.warn("a page failed: {}", e.getMessage());
     return page(
         503,
         "The chain or the database is not responding. Nothing is lost. Try again.",

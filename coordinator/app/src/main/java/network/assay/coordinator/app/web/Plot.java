@@ -26,7 +26,7 @@ public record Plot(
   private static final int BOTTOM = 160;
   private static final int MARKS = 5;
 
-  /** Keeps a small value visible beside a large one. */
+  /** The least height of a non-zero column, so that small values stay visible. */
   private static final int COLUMN_HEIGHT_MIN = 2;
 
   /** The width that a date label needs to the right of its position. */
@@ -35,16 +35,15 @@ public record Plot(
   /** One column; {@code label} is its time and value. */
   public record Column(int x, int y, int width, int height, String label) {}
 
-  /** A horizontal grid line and its label. */
   public record Line(int y, String label) {}
 
-  /** A label on the time axis. */
   public record Mark(int x, String label) {}
 
   /**
-   * @param unit the grid lines are at multiples of this value
+   * Lays out a chart with one column for each time and value.
+   *
+   * @param unit the top of the value axis is a multiple of this value
    * @param name formats a column's time
-   * @param value formats a value
    */
   static Plot of(
       String id,

@@ -29,7 +29,7 @@ public final class SecurityHeaders extends OncePerRequestFilter {
     response.setHeader("Content-Security-Policy", DEFAULT_POLICY);
     response.setHeader("X-Content-Type-Options", "nosniff");
     response.setHeader("Referrer-Policy", "no-referrer");
-    // Some wallets sign in a window that they open.
+    // Popups are allowed, because some wallets open a window for signing.
     response.setHeader("Cross-Origin-Opener-Policy", "same-origin-allow-popups");
     chain.doFilter(request, response);
   }

@@ -7,7 +7,6 @@ import network.assay.coordinator.match.Refusal;
 /**
  * A condition of a request that ruled out devices, described for the consumer.
  *
- * @param condition the condition's label
  * @param sentence what was requested, and what is available
  * @param alone the number of devices that fail only this condition
  */

@@ -40,7 +40,7 @@ public class UnknownAddress implements HandlerExceptionResolver {
                 + " whole; all else is found from the start.");
   }
 
-  /** Browsers list HTML explicitly, whereas API clients that accept any type do not. */
+  /** Whether the Accept header names HTML explicitly, as browsers do and API clients do not. */
   private static boolean wantsPage(HttpServletRequest request) {
     String accept = request.getHeader(HttpHeaders.ACCEPT);
     return accept != null && accept.contains(MediaType.TEXT_HTML_VALUE);

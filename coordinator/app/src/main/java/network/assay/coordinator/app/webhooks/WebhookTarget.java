@@ -28,7 +28,6 @@ public final class WebhookTarget {
     List<InetAddress> all(String host) throws UnknownHostException;
   }
 
-  /** The system's DNS resolver. */
   public static final Lookup SYSTEM = host -> List.of(InetAddress.getAllByName(host));
 
   /**

@@ -109,7 +109,8 @@ public final class WebhookWorker implements AutoCloseable {
             .build();
     HttpResponse<InputStream> answer =
         http.send(request, HttpResponse.BodyHandlers.ofInputStream());
-    // The timeout ends with the headers, so reading the body could block all deliveries.
+    // Do not read the body. The timeout covers only the headers, so a slow body could block all
+    // deliveries.
     answer.body().close();
     return answer.statusCode();
   }

@@ -16,14 +16,15 @@ import network.assay.oracle.verify.replica.AuditRate;
 import network.assay.oracle.verify.replica.Canaries;
 
 /**
- * One consumer's audit history: its test results for each provider, and their cost.
+ * One consumer's audit history: its test results for each provider, and their cost. A task ({@code
+ * Work}) is a program with one input, and an answer is the hash of a provider's result.
  *
- * <p>It stores every provider's answers, and recomputes the majority on each query. So if two
- * colluding providers agreed on a wrong answer, an honest provider that was excluded for differing
- * is readmitted once as many providers have given its answer.
+ * <p>The majority answer is recomputed on each query. So if two colluding providers agreed on a
+ * wrong answer, an honest provider that was excluded for differing is readmitted once as many
+ * providers have given the correct answer.
  */
 final class AuditBook {
-  /** With their inputs, at most 64 MiB. Of older works, only pass and fail counts are kept. */
+  /** The most tasks kept, with up to 64 MiB of inputs. Evicted tasks leave only their counts. */
   static final int WORKS_MAX = 256;
 
   private final Map<Bytes32, Work> works = new LinkedHashMap<>();
@@ -43,12 +44,11 @@ final class AuditBook {
     this.testsPaid = testsPaid;
   }
 
-  /** Returns the stored works, oldest first. */
   List<Work> works() {
     return List.copyOf(works.values());
   }
 
-  /** Returns each provider's payments, and its results in works that were evicted. */
+  /** Returns each provider's payments, and its pass and fail counts from evicted tasks. */
   Map<Address, Standing> counted() {
     return counted;
   }
@@ -81,14 +81,14 @@ final class AuditBook {
     return new Standing(right ? 1 : 0, right ? 0 : 1, 0, BigInteger.ZERO);
   }
 
-  /** Returns every provider that was given a work or was paid. */
+  /** Returns every provider that was given a task or was paid. */
   Set<Address> owners() {
     Set<Address> out = new TreeSet<>(counted.keySet());
     works.values().forEach(work -> out.addAll(work.asked()));
     return out;
   }
 
-  /** Returns the providers that get no further orders. */
+  /** Returns the providers that failed a test, and so get no further orders. */
   Set<Address> excluded() {
     return owners().stream()
         .filter(owner -> standing(owner).isExcluded())
@@ -96,8 +96,9 @@ final class AuditBook {
   }
 
   /**
-   * Picks a work of this kind that has a known answer and that the provider has not seen.
+   * Picks a test task that has a known answer and that the provider has not seen.
    *
+   * @param kind the hash that identifies the task's program
    * @param seed a fresh secret random value
    */
   Optional<Canaries.Canary> canary(Address owner, Bytes32 kind, Bytes32 seed) {
@@ -111,12 +112,12 @@ final class AuditBook {
     return pool.next(owner, seed, AuditRate.PPM);
   }
 
-  /** Returns a work's majority answer, or empty if there is none or the work was evicted. */
+  /** Returns a task's majority answer, or empty if there is none or the task was evicted. */
   Optional<Bytes32> agreed(Bytes32 work) {
     return Optional.ofNullable(works.get(work)).flatMap(Work::agreed);
   }
 
-  /** Records that a provider was given a work, so that it is never tested with that work. */
+  /** Records that a provider was given a task, so that it is never tested with that task. */
   void asked(Bytes32 id, Bytes32 kind, Address owner) {
     works.computeIfAbsent(id, _ -> Work.fresh(id, kind)).asked().add(owner);
     while (works.size() > WORKS_MAX) {
@@ -131,7 +132,7 @@ final class AuditBook {
     works.remove(old.id());
   }
 
-  /** Records a provider's answer. It replaces an earlier one, since each run must be correct. */
+  /** Records a provider's answer to a task, replacing any earlier answer by that provider. */
   void answered(Bytes32 id, Address owner, Bytes32 answer) {
     Work work = works.get(id);
     if (work != null) {
@@ -139,7 +140,7 @@ final class AuditBook {
     }
   }
 
-  /** Records a payment to a provider, for a job or for a test whose price was reserved. */
+  /** Adds a paid job or test to a provider's record. The test budget is not changed. */
   void paid(Address owner, BigInteger price) {
     counted.merge(owner, new Standing(0, 0, 1, price), Standing::plus);
   }

@@ -11,16 +11,17 @@ import network.assay.oracle.verify.replica.Canaries;
 /**
  * Decides when a provider is tested, and limits the cost of tests. It does no I/O.
  *
- * <p>A wrong answer to a job that is paid on the consumer's acceptance costs no stake. The provider
- * loses only the job's pay and this consumer's future orders, estimated as the total paid to it so
- * far. So a provider that has earned little is tested in every job, and others less often.
+ * <p>These jobs are paid on the consumer's acceptance, so a wrong answer costs no stake. A provider
+ * that is caught loses only the job's pay and this consumer's future orders, whose value is
+ * estimated as the total paid to the provider so far. So a provider that has earned little is
+ * tested in every job, and others less often.
  *
  * @param sharePercent the test budget, as a percentage of the cost of jobs
  */
 public record AuditRule(int sharePercent) {
   public static final int SHARE_PERCENT = 10;
 
-  /** The credibility from which a provider's answer is accepted without a comparison. */
+  /** The least probability of a correct answer at which a provider's jobs may go untested. */
   static final double SURE = 0.95;
 
   /** The budget includes an advance for this many jobs, because no provider is trusted at first. */
@@ -46,7 +47,7 @@ public record AuditRule(int sharePercent) {
    */
   record Trust(boolean isShort) implements Step {}
 
-  /** Order an earlier work with a known answer instead of the job. */
+  /** Test the provider first, by ordering an earlier task whose answer is known. */
   record Test(Canaries.Canary canary) implements Step {}
 
   /**
@@ -67,8 +68,8 @@ public record AuditRule(int sharePercent) {
   }
 
   /**
-   * Returns the test rate for a provider's jobs at this price, in parts per million. It is at least
-   * half of the budget's share, so that a provider with a long honest record is still caught.
+   * Returns the test rate for a provider's jobs at this price, in parts per million. The rate is at
+   * least half of {@code sharePercent}, so that even a long-trusted provider is tested.
    */
   public int ratePpm(Standing owner, BigInteger price) {
     return covers(owner, price)

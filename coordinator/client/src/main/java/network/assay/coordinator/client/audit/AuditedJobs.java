@@ -63,7 +63,7 @@ public final class AuditedJobs {
     return new Auditor(market, file, rule, Seeds::next, told).run(task).ordered().order();
   }
 
-  /** Salts a replicated request, so that its result can later be used to test providers. */
+  /** Adds random bytes to a replicated request's input, so that it can be reused as a test. */
   public JobRequest prepared(JobRequest request) {
     return Task.of(request).salted();
   }
@@ -80,7 +80,7 @@ public final class AuditedJobs {
             .flatMap(result -> result.content().container())
             .map(result -> ClientMarket.answer(result.evidence()));
     if (agreed.isEmpty() || request.replicas().filter(r -> r.pictures().isPresent()).isPresent()) {
-      return; // there is no majority, or correct results can differ
+      return; // no majority, or an image job, whose correct results can differ
     }
     Task task = Task.of(request);
     for (JobStatus status : outcome.each()) {
@@ -105,7 +105,7 @@ public final class AuditedJobs {
     file.keepInput(task.work(), task.input());
   }
 
-  /** Finds a receipt's provider in the specification's signed list of offers. */
+  /** Returns a receipt's provider, by looking up its offer in the job specification's offers. */
   private static Optional<Address> owner(Receipt receipt) {
     Receipt.Authenticated part = receipt.authenticated();
     Bytes32 offer =

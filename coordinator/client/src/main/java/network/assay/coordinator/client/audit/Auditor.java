@@ -20,13 +20,13 @@ import network.assay.coordinator.client.audit.Market.Ordered;
  * paid, and gets no further orders from this consumer.
  */
 final class Auditor {
-  /** The most tests and failed orders before a job is abandoned. */
+  /** The most iterations, such as tests and failed orders, before a job is abandoned. */
   private static final int TURNS_MAX = 24;
 
   /** After this many providers deliver no result, the program is assumed to be at fault. */
   private static final int SILENT_MAX = 3;
 
-  /** The most providers in a comparison: two, a tie-breaker, and one that may not deliver. */
+  /** The most providers in a comparison: two, a tie-breaker, and a spare in case one fails. */
   private static final int ASKED_MAX = 4;
 
   private final Market market;
@@ -130,7 +130,7 @@ final class Auditor {
     return delivered;
   }
 
-  /** Tests a provider with an earlier work. Returns false if it fails or does not deliver. */
+  /** Tests a provider with an earlier task. Returns false if it fails or does not deliver. */
   private boolean test(Task task, Address owner, Bytes32 work) {
     Bench bench = new Bench(market, file, told, task.kind(), work);
     Optional<Delivered> result =
@@ -149,10 +149,10 @@ final class Auditor {
   }
 
   /**
-   * Runs the job on this provider and another one, and on a third if their results differ.
+   * Runs the job on this provider and another one, and on more providers if no two results agree.
    *
-   * @param isStranger if true, no provider is paid until two agree; otherwise the first is paid as
-   *     usual before the second is asked, so that it cannot detect the comparison
+   * @param isStranger whether the provider is untrusted, so that nobody is paid until two results
+   *     agree. A trusted provider is paid first, so that it cannot detect the comparison.
    */
   private Optional<Delivered> compare(Task task, Address owner, boolean isStranger) {
     List<Address> others = new ArrayList<>(market.owners(task.salted()));

@@ -10,7 +10,7 @@ import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.audit.Market.Delivered;
 import network.assay.coordinator.client.audit.Market.Ordered;
 
-/** Orders one work from several providers, and records their answers and payments. */
+/** Orders the same task from several providers, and records their answers and payments. */
 final class Bench {
   private final Market market;
   private final BookFile file;
@@ -26,7 +26,7 @@ final class Bench {
     this.work = work;
   }
 
-  /** Orders the work, records that the provider has seen it, and reserves its price. */
+  /** Orders the task, records that the provider saw it, and reserves its price in the budget. */
   Optional<Ordered> ask(JobRequest request, Address owner) {
     file.change(book -> {
       book.asked(work, kind, owner);

@@ -35,9 +35,6 @@ final class BookFile {
 
   private final Path folder;
 
-  /**
-   * @param orders the folder of the consumer's orders
-   */
   BookFile(Path orders) {
     this.folder = orders.resolve("audit");
   }
@@ -81,7 +78,7 @@ final class BookFile {
     }
   }
 
-  /** Stores a work's unsalted input, so that it can be used as a test later. */
+  /** Stores a task's original input, without random padding, so that it can be reused as a test. */
   void keepInput(Bytes32 work, byte[] input) {
     try {
       write(work.hex() + ".input", input);

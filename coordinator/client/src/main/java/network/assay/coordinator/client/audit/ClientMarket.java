@@ -30,9 +30,6 @@ final class ClientMarket implements Market {
   private final Consumer<String> told;
   private final OwnerCheck check;
 
-  /**
-   * @param limit the timeout for all orders of this instance together
-   */
   ClientMarket(
       ConsumerClient client,
       Duration limit,
@@ -59,7 +56,10 @@ final class ClientMarket implements Market {
     return quote.map(q -> new Candidate(q.owner(), q.price()));
   }
 
-  /** Requests a quote. NO_OFFER gives empty only if the audit has narrowed the providers. */
+  /**
+   * Requests a quote. If no offer matches, returns empty when the audit has restricted the
+   * providers, and throws when the consumer's own request has no match.
+   */
   private Optional<ConsumerClient.Quote> quote(JobRequest request, OwnerWish owners) {
     try {
       return Optional.of(client.quote(request.ownedBy(owners)));
@@ -103,7 +103,7 @@ final class ClientMarket implements Market {
         .map(answer -> new Delivered(ordered, newest.jobId(), answer));
   }
 
-  /** Decrypts a result. An invalid one gives empty: it is not paid and counts as no answer. */
+  /** Decrypts a result, or returns empty if it is invalid. An invalid result is not paid. */
   private Optional<DecryptedResult> readable(String order, String jobId) {
     try {
       return Optional.of(client.delivered(order, jobId));

@@ -35,7 +35,7 @@ interface Market {
    */
   Optional<Candidate> candidate(JobRequest request, Set<Address> not);
 
-  /** Returns the providers that offer such work now, in an order that they cannot influence. */
+  /** Returns the providers that can run the request now, in random order. */
   List<Address> owners(JobRequest request);
 
   /**

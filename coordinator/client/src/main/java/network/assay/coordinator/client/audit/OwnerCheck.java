@@ -15,18 +15,10 @@ public interface OwnerCheck {
   /** Trusts the coordinator without a check. */
   OwnerCheck NONE = (device, owner) -> {};
 
-  /**
-   * Checks the device's provider.
-   *
-   * @throws ConsumerException WRONG_OWNER if the device belongs to another provider
-   */
+  /** Throws a ConsumerException (WRONG_OWNER) unless the device belongs to this provider. */
   void require(Address device, Address owner);
 
-  /**
-   * Reads the DeviceRegistry.
-   *
-   * @param rpcUrls the consumer's own endpoints
-   */
+  /** Returns a check that reads the DeviceRegistry contract through the consumer's endpoints. */
   static OwnerCheck onChain(List<URI> rpcUrls, Deployment deployment) {
     return (device, owner) -> {
       try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(rpcUrls, deployment.chainId()))) {

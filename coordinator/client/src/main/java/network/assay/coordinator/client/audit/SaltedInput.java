@@ -17,7 +17,7 @@ final class SaltedInput {
   private static final int SALT_BYTES = 32;
   private static final int BYTES_MIN = 4 * 1024;
 
-  /** Leaves room for the overhead of sealing. */
+  /** The largest salted input. It is 1 KiB below the input limit, to leave room for encryption. */
   private static final int BYTES_MAX = EvidenceBundle.INPUT_BYTES_MAX - 1024;
 
   private SaltedInput() {}

@@ -9,12 +9,7 @@ import java.util.TreeSet;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 
-/**
- * The file format of an {@link AuditBook}.
- *
- * @param version 1
- * @param jobsPaid in token base units, like every amount in the file
- */
+/** The file format of an {@link AuditBook}. All amounts are in token base units. */
 record SavedBook(
     int version,
     String jobsPaid,

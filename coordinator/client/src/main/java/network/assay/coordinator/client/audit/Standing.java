@@ -21,7 +21,7 @@ public record Standing(int passed, int failed, int jobs, BigInteger paid) {
     return failed > 0;
   }
 
-  /** The probability that an unchecked answer is correct, whatever the provider's cheating rate. */
+  /** Returns a lower bound on the probability that the provider's unchecked answer is correct. */
   public double credibility() {
     return isExcluded() ? 0 : new Credibility(FAULTY, passed).value();
   }

@@ -54,7 +54,7 @@ final class Task {
           "--audit stores inputs and sends them to other providers later, so it cannot be combined"
               + " with --secret, --registry-login or a sealed variable. --public-env NAME publishes a credential.");
     }
-    // Empty without a seal, so that the kinds in existing audit books keep their value.
+    // An unsealed input adds "" to the hash, so that hashes in stored histories stay valid.
     String seal =
         request.seal().map(wish -> wish.rules().isPresent() ? "attested" : "device").orElse("");
     byte[] seen =
@@ -71,19 +71,18 @@ final class Task {
   }
 
   /**
-   * Returns the hash of the program, its limits, the device class and the sealing mode. An earlier
-   * input is sent again only in a job of the same kind.
+   * Returns the task's "kind": the hash of the program, its limits, the device class and the
+   * input's encryption mode. An earlier input is reused as a test only for the same kind.
    */
   Bytes32 kind() {
     return kind;
   }
 
-  /** Returns the hash of the kind and the input together. */
+  /** Returns the task's id: the hash of {@link #kind} and the input. */
   Bytes32 work() {
     return work;
   }
 
-  /** Returns the input without a salt. */
   byte[] input() {
     return request.input();
   }

@@ -19,7 +19,6 @@ import network.assay.contracts.protocol.Bytes32;
  * @param answers the hash of each provider's result files
  */
 record Work(Bytes32 id, Bytes32 kind, Set<Address> asked, Map<Address, Bytes32> answers) {
-  /** Agreement needs at least two equal answers. */
   private static final int VOICES_MIN = 2;
 
   static Work fresh(Bytes32 id, Bytes32 kind) {
