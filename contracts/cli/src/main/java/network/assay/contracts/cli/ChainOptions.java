@@ -29,7 +29,7 @@ final class ChainOptions {
     return RpcEndpoints.open(RpcConfig.of(rpc.given(), chain));
   }
 
-  /** Tries the endpoints in turn, so that one that is down does not block checking the rest. */
+  /** Returns the chain id from the first endpoint that responds. */
   private static long askChainId(List<URI> urls) {
     try {
       return RpcEndpoints.askChainId(urls.getFirst());

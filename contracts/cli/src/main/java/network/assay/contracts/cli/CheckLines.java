@@ -56,7 +56,7 @@ final class CheckLines {
     return out;
   }
 
-  /** Prints only what needs attention, and then the counts. */
+  /** Prints the results that did not pass, followed by the number that passed. */
   static void printSummary(PrintWriter out, List<CheckResult> results) {
     print(
         out, results.stream().filter(result -> !(result instanceof CheckResult.Accepted)).toList());

@@ -46,8 +46,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * Deploys all contracts and writes the address book. A second run resumes an interrupted
- * deployment, or only checks a finished one.
+ * Deploys all contracts and writes their addresses to the deployment file. A second run resumes an
+ * interrupted deployment, or only checks a finished one.
  */
 @Command(
     name = "deploy",
@@ -326,7 +326,7 @@ final class DeployCommand implements Callable<Integer> {
       List<CheckResult> models) {
     DescriptionFile published = DescriptionFile.write(file, deployment, book);
     List<CheckResult> contracts = DeploymentCheck.run(rpc, deployment);
-    // An upgrade has sources only for the contracts that it created.
+    // After an upgrade, only the contracts that it created are sent for source verification.
     List<CheckResult> requested =
         new ArrayList<>(
             verification.run(

@@ -111,7 +111,7 @@ final class DoctorCommand implements Callable<Integer> {
         Optional.ofNullable(
                 network == null && model != null ? System.getenv("ASSAY_NETWORK") : network)
             .map(NetworkAddress::parse)
-            // A cached description can be as stale as the overrides.
+            // With --config, skip the cache: its addresses can be as outdated as the file's.
             .map(address -> config == null ? address.loadCached() : address.load());
     if (model != null && described.flatMap(NetworkDescription::coordinator).isEmpty()) {
       throw new ParameterException(
@@ -261,7 +261,10 @@ final class DoctorCommand implements Callable<Integer> {
     return bad == 0 ? 0 : 1;
   }
 
-  /** The summary leaves out passed checks, except the timelock, --model and --account. */
+  /**
+   * Whether this is a passed check that is printed even without --verbose: the timelock delay, or a
+   * result requested with --model or --account.
+   */
   private boolean isRequestedAnswer(CheckResult result) {
     return result instanceof CheckResult.Accepted
         && (result.check().startsWith("account ")

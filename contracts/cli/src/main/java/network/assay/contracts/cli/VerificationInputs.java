@@ -37,9 +37,7 @@ final class VerificationInputs {
     this.contracts = contracts;
   }
 
-  /**
-   * The inputs of the checkout that the launcher runs from. Empty if it has no compiled contracts.
-   */
+  /** Returns an instance for the launcher's source checkout, or empty if it is not compiled. */
   static Optional<VerificationInputs> ofCheckout() {
     return Optional.ofNullable(System.getProperty("assay.home"))
         .map(home -> Path.of(home, "contracts"))
@@ -52,7 +50,7 @@ final class VerificationInputs {
     Map<String, Path> written = new LinkedHashMap<>();
     for (Map.Entry<String, Deployment.Contract> each : deployment.contracts().entrySet()) {
       String name = each.getKey();
-      // A network keeps the token of an older release, whose source this checkout lacks.
+      // Skip a token that an older release deployed: this checkout lacks its source.
       if (name.equals("TeamDollar") && !isSameCode(artifact(name), each.getValue())) {
         continue;
       }
@@ -63,12 +61,15 @@ final class VerificationInputs {
     return written;
   }
 
-  /** The standard JSON input of one contract. */
   String input(String name, Deployment.Contract deployed) {
     return source(name, deployed).standardJson();
   }
 
-  /** Everything that an explorer asks for. A replaced contract's name has the prefix "Previous". */
+  /**
+   * Collects the data that a block explorer needs to verify one contract's source.
+   *
+   * @param name the name in the deployment file, prefixed "Previous" if an upgrade replaced it
+   */
   ContractSource source(String name, Deployment.Contract deployed) {
     String own = Deployment.sourceName(name);
     JsonNode artifact = artifact(own);

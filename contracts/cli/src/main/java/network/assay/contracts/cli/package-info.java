@@ -1,4 +1,4 @@
-/** {@code assay deploy} and {@code assay doctor}. */
+/** The commands for the contracts, such as {@code assay deploy} and {@code assay doctor}. */
 @NullMarked
 package network.assay.contracts.cli;
 

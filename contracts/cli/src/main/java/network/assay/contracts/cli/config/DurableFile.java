@@ -9,7 +9,6 @@ import network.assay.contracts.support.AtomicWriter;
 public final class DurableFile {
   private DurableFile() {}
 
-  /** Creates or replaces the file. */
   public static void write(Path file, byte[] bytes) {
     try {
       AtomicWriter.DURABLE.write(file, bytes);

@@ -191,11 +191,15 @@ public record NetworkFile(
     }
   }
 
-  /** Parses a file. A missing liability window is defaulted and added to the unbonding delays. */
+  /**
+   * Parses a network file. If it omits {@code market.liabilityWindowS}, the default is used, and
+   * that duration is also added to each unbonding delay that the file sets.
+   */
   private static NetworkFile parse(byte[] json) {
     JsonNode root = MAPPER.readTree(json);
     if (!(root.path("market") instanceof ObjectNode market) || market.has("liabilityWindowS")) {
-      return MAPPER.readValue(json, NetworkFile.class); // errors keep their line numbers
+      // Parse the bytes instead of the tree, so that errors have line numbers.
+      return MAPPER.readValue(json, NetworkFile.class);
     }
     long windowS = MarketParams.defaultLiabilityWindowS(market.path("reportExtensionS").asLong(0));
     market.put("liabilityWindowS", windowS);
@@ -230,7 +234,6 @@ public record NetworkFile(
     return (path.isEmpty() ? "" : path + ": ") + reason;
   }
 
-  /** Returns the text of an example network file, with comments. */
   public static String template(Template which) {
     String name = which == Template.TESTNET ? "testnet.jsonc" : "development.jsonc";
     try (InputStream in = NetworkFile.class.getResourceAsStream(name)) {
@@ -298,7 +301,10 @@ public record NetworkFile(
     return market.longestJobS() + court.disputeS();
   }
 
-  /** Rejects parameters that would revert mid-deployment, or that no contract can check. */
+  /**
+   * Rejects parameters that would make the deployment revert partway, and unsafe combinations of
+   * parameters that the contracts cannot check themselves.
+   */
   private void requireSound(DeploymentPlan plan) {
     above(
         "unbondingDelayS",

@@ -15,7 +15,7 @@ import network.assay.contracts.protocol.JobOutcome;
 import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.VerdictCode;
 
-/** Typed access to the contracts of one deployment. Nodes use the contracts only through it. */
+/** Typed access to the contracts of one deployment. */
 public final class AssayContracts {
   private final RpcEndpoints rpc;
   private final ContractReader reader;
@@ -153,12 +153,12 @@ public final class AssayContracts {
     return inferenceAt(deployment.place(InferenceCalls.CONTRACT));
   }
 
-  /** The inference market at this address, which an upgrade may have replaced. */
+  /** Returns the client for the inference market at an address, current or replaced. */
   public InferenceCalls inferenceAt(Address market) {
     return new InferenceCalls(rpc, reader, market, deployment.chainId());
   }
 
-  /** The current inference market, and then the one that an upgrade replaced. */
+  /** Returns the current inference market, followed by the previous one if there is one. */
   public List<InferenceCalls> inferenceMarkets() {
     return Stream.of(InferenceCalls.CONTRACT, InferenceCalls.PREVIOUS)
         .flatMap(name -> deployment.find(name).stream())
@@ -185,7 +185,7 @@ public final class AssayContracts {
     return events;
   }
 
-  /** Returns the total escrow of additional jobs that the provider's free stake can back. */
+  /** Returns the total price of further jobs for which the provider has enough free stake. */
   public BigInteger escrowCovered(Address provider) {
     return money()
         .freeStake(provider)

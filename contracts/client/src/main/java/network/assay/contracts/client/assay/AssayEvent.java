@@ -9,7 +9,6 @@ import network.assay.contracts.protocol.ResultComplaint;
 
 /** A decoded contract event. The interfaces in contracts/src/interfaces document the fields. */
 public sealed interface AssayEvent {
-  /** An event about one job. */
   sealed interface AboutJob extends AssayEvent {
     long jobId();
   }
@@ -83,8 +82,8 @@ public sealed interface AssayEvent {
   record JobPenalised(long jobId, Address provider, BigInteger taken) implements OfJob {}
 
   /**
-   * The job was refunded, but its stake stays locked and FRAUD is accepted until {@code
-   * liableUntil}. A verdict that follows moves no money.
+   * The job was refunded, but the provider's stake stays locked, because oracles may still report
+   * FRAUD until {@code liableUntil}.
    */
   record LockHeld(long jobId, long liableUntil) implements OfJob {}
 
@@ -100,9 +99,7 @@ public sealed interface AssayEvent {
       BigInteger insurance)
       implements OfJob {}
 
-  /**
-   * A metered job started. {@code price} is per unit, and {@code runUntil} depends on the funding.
-   */
+  /** A metered job started. {@code price} is per second or per request. */
   record RateJobOpened(
       long jobId,
       Bytes32 orderHash,
@@ -168,7 +165,7 @@ public sealed interface AssayEvent {
    *
    * @param number the case number, counted from 1 for each job
    * @param voteUntil the end of voting, in seconds of chain time
-   * @param complaint the result complaint in the challenge's note, if the note is one
+   * @param complaint the consumer's complaint about its result, if the challenge contains one
    */
   record VerdictChallenged(
       long jobId,
@@ -181,7 +178,7 @@ public sealed interface AssayEvent {
   record ReportAccepted(long epoch, long seq, Bytes32 digest, Bytes32 evidenceRoot, int count)
       implements AssayEvent {}
 
-  /** Verdicts sent with a wrong JobCard were skipped. The report can be resent to apply them. */
+  /** Verdicts were skipped because of wrong job records. Resending the report can apply them. */
   record ReportIncomplete(long epoch, long seq, Bytes32 digest, BigInteger wrongCards)
       implements AssayEvent {}
 

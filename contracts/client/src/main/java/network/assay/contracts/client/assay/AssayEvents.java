@@ -36,7 +36,6 @@ public final class AssayEvents {
     at.find("DisputeCourt").ifPresent(this::court);
   }
 
-  /** Decodes a log, or returns empty if it is not a known event of this deployment. */
   public Optional<AssayEvent> decode(ChainLog log) {
     if (log.topics().isEmpty()) {
       return Optional.empty();

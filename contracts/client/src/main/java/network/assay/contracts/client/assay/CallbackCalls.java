@@ -23,7 +23,7 @@ public final class CallbackCalls {
   }
 
   /**
-   * The data of a final job that a delivery must pass, because the market stores only hashes.
+   * The data of a FINAL job that the caller must supply, because the market stores only hashes.
    *
    * @param ciphertextRoot zero if there is no result, as is plaintextRoot
    */
@@ -50,7 +50,8 @@ public final class CallbackCalls {
    */
   public boolean wouldDeliver(Shown shown) {
     try {
-      // Under Amsterdam rules a callee can spend gas above the cap on storage, beyond its stipend.
+      // Limit the gas: under Ethereum's Amsterdam rules, any gas above the execution cap would let
+      // the callback spend more on storage than its own gas limit allows.
       return reader.read(router, delivery(shown), GasLimits.EXECUTION_GAS_MAX);
     } catch (RpcException.ErrorAnswer refused) {
       if (refused.isRevert()) {

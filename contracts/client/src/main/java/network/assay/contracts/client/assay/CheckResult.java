@@ -10,13 +10,11 @@ public sealed interface CheckResult {
     return this instanceof Rejected || this instanceof Inconclusive;
   }
 
-  /** The check passed. */
   record Accepted(String check, String got) implements CheckResult {}
 
   /** The check passed, but with a note that the user should read. */
   record Noted(String check, String note) implements CheckResult {}
 
-  /** The check failed. */
   record Rejected(String check, String got, String want) implements CheckResult {}
 
   /** The check could not be run. */

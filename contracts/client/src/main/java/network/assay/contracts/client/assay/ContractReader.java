@@ -49,7 +49,7 @@ public final class ContractReader {
     }
   }
 
-  /** Reads a view that never reverts where it exists. Empty on a deployment that predates it. */
+  /** Calls a view function that older contracts lack. Returns empty if the call reverts. */
   public <R> Optional<R> readIfPresent(Address contract, Call<R> call) {
     try {
       return Optional.of(read(contract, call));

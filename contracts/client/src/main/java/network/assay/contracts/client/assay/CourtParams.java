@@ -68,7 +68,6 @@ public record CourtParams(
     return with(voteWindowS, panelDeposit, other);
   }
 
-  /** Returns a copy with the given voting window. */
   public CourtParams votingFor(long windowS) {
     return with(windowS, panelDeposit, draw);
   }

@@ -43,7 +43,7 @@ public record Deployment(
     Address market,
     Address settlement,
     Map<String, Contract> contracts) {
-  /** Each upgrade that replaces a contract adds this prefix to its name and its predecessors'. */
+  /** The name prefix of replaced contracts. Each further replacement adds the prefix again. */
   public static final String PREVIOUS = "Previous";
 
   private static final String FORMAT = "assay-deployment/1";
@@ -139,17 +139,17 @@ public record Deployment(
             new ProtocolException("MALFORMED_ADDRESS_BOOK", "the contract " + contract, "none"));
   }
 
-  /** Whether an upgrade wrote this book. */
+  /** Whether this address book was written by an upgrade of the deployment. */
   public boolean isUpgraded() {
     return contracts.containsKey(PREVIOUS + "JobMarket");
   }
 
-  /** The market to which the vault and the stake manager are immutably wired. */
+  /** Returns the original JobMarket, whose address is fixed in the vault and stake manager. */
   public Address firstMarket() {
     return find(PREVIOUS + "JobMarket").orElse(market);
   }
 
-  /** The settlement to which the vault and the stake manager are immutably wired. */
+  /** Returns the original Settlement, whose address is fixed in the vault and stake manager. */
   public Address firstSettlement() {
     return find(PREVIOUS + "Settlement").orElse(settlement);
   }
@@ -170,7 +170,7 @@ public record Deployment(
         .findFirst();
   }
 
-  /** Domain of Offer, Order, Accept, WorkCommit, Fail, Opening, TelemetryBatch, AgentHello. */
+  /** Returns the JobMarket's EIP-712 domain, used for example by Order and WorkCommit. */
   public Eip712Domain marketDomain() {
     return Eip712Domain.assay(chainId, market);
   }
@@ -195,7 +195,7 @@ public record Deployment(
                 .digest(chainId, at));
   }
 
-  /** The oracle keys of epoch 1; none in a book that was written by hand. */
+  /** Returns the oracle keys of epoch 1, or an empty list for a hand-written address book. */
   public List<Address> firstCommitteeKeys() {
     return find(COMMITTEE).isEmpty()
         ? List.of()
@@ -267,7 +267,7 @@ public record Deployment(
     out.put("market", market.hex());
     out.put("settlement", settlement.hex());
     Map<String, Object> made = new LinkedHashMap<>();
-    // One line for each contract, because released clients read at most 64 KiB.
+    // Write each contract without indentation: released clients read at most 64 KiB.
     contracts.forEach((name, each) ->
         made.put(name, new RawValue(JsonMapper.shared().writeValueAsString(members(each)))));
     out.put("contracts", made);
@@ -368,7 +368,7 @@ public record Deployment(
     }
   }
 
-  /** The contracts whose events make up the protocol's history. */
+  /** Returns the addresses of the six core contracts, for filtering event logs. */
   public List<Address> eventSources() {
     return List.of(market, settlement, stake, devices, committee, vault);
   }

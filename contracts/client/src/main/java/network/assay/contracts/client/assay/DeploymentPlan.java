@@ -198,7 +198,6 @@ public record DeploymentPlan(
         "");
   }
 
-  /** Returns a copy with the given parameters for the two job markets. */
   public DeploymentPlan withMarkets(MarketParams fixed, RateParams metered) {
     return new DeploymentPlan(
         token,
@@ -221,7 +220,6 @@ public record DeploymentPlan(
         minter);
   }
 
-  /** Returns a copy with the given appointed panel and court parameters. */
   public DeploymentPlan withPanel(List<Address> members, CourtParams rules) {
     return new DeploymentPlan(
         token,
@@ -244,7 +242,6 @@ public record DeploymentPlan(
         minter);
   }
 
-  /** Returns a copy with the given fee and reward parameters. */
   public DeploymentPlan withFunds(FundParams others) {
     return new DeploymentPlan(
         token,

@@ -48,7 +48,7 @@ public record DeploymentStep(
   }
 
   /**
-   * An upper bound under Osaka rules. The deployer does not use it.
+   * Returns an upper bound for this step's gas under Ethereum's Osaka rules.
    *
    * @deprecated Gas depends on the chain. Use {@code DeploymentGas.of}.
    */

@@ -39,8 +39,8 @@ public final class DeviceCalls {
   /**
    * Like {@link #register}, but also deposits stake from the provider's wallet.
    *
-   * @param payment the token's authorisation whose nonce is the deposit's digest in the
-   *     StakeManager's domain
+   * @param payment the provider's EIP-3009 authorisation of the transfer. Its nonce must be the
+   *     deposit's digest in the StakeManager's domain.
    */
   public TxIntent registerWithStake(
       String id,

@@ -42,7 +42,6 @@ public final class OperandGenerator {
 
   private OperandGenerator() {}
 
-  /** Whether n is a valid number of rows and columns. */
   public static boolean isSize(int n) {
     return n >= SIZE_MIN && n <= SIZE_MAX && n % OPERANDS_PER_DIGEST == 0;
   }
@@ -62,7 +61,7 @@ public final class OperandGenerator {
     System.arraycopy(rowKey(sha256, seed, matrix, row), 0, block, 0, DIGEST_BYTES);
     byte[] packed = new byte[n / 2];
     for (int c = 0; c < n / OPERANDS_PER_DIGEST; c++) {
-      block[34] = (byte) (c >> 8); // c < 1,024
+      block[34] = (byte) (c >> 8); // c is below 1,024, so two bytes suffice.
       block[35] = (byte) c;
       sha256.update(block);
       digestInto(sha256, packed, c * DIGEST_BYTES);

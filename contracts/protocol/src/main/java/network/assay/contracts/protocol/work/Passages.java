@@ -33,26 +33,23 @@ public final class Passages {
   /** The input's size limit, which bounds what each oracle stores and splits for a job. */
   public static final int INPUT_BYTES_MAX = 256 * 1024;
 
-  /** Longest passage, code points: about 150 tokens of English, inside the model's 256. */
+  /** The length limit of a passage. It is about 150 English tokens; the model reads up to 256. */
   public static final int PASSAGE_CODE_POINTS_MAX = 600;
 
-  /** Longest passage of a job with {@code longPassages}; the model reads its first 256 tokens. */
+  /** The length limit with {@code longPassages}. The model reads only the first 256 tokens. */
   public static final int LONG_PASSAGE_CODE_POINTS_MAX = 4_096;
 
-  /** Most passages in one job: bounds an oracle's bookkeeping per job. */
+  /** The limit on passages in one job. It bounds the state that an oracle keeps per job. */
   public static final int PASSAGES_MAX = 4_096;
 
   private Passages() {}
 
   /** The reason why an input was rejected. */
   public enum Reason {
-    /** The input is longer than {@link #INPUT_BYTES_MAX} bytes. */
     INPUT_TOO_LONG,
-    /** The input is not valid UTF-8. */
     NOT_UTF8,
     /** The input contains only white space. */
     NO_PASSAGE,
-    /** The input has more than {@link #PASSAGES_MAX} passages. */
     TOO_MANY_PASSAGES
   }
 
@@ -82,7 +79,7 @@ public final class Passages {
     return split(utf8, PASSAGE_CODE_POINTS_MAX);
   }
 
-  /** The passages of a job's input, which are longer if its specification says so. */
+  /** Splits a job's input, using the higher length limit if the job sets {@code longPassages}. */
   public static List<String> split(JobSpec spec, byte[] utf8) {
     return split(
         utf8, spec.longPassages() ? LONG_PASSAGE_CODE_POINTS_MAX : PASSAGE_CODE_POINTS_MAX);
@@ -106,7 +103,7 @@ public final class Passages {
     return passages;
   }
 
-  /** The passages of a text of any length, for a client that divides it among several jobs. */
+  /** Splits a text without limiting its size, so that a client can divide it among jobs. */
   public static List<String> splitAll(String text) {
     return splitAll(text, PASSAGE_CODE_POINTS_MAX);
   }
@@ -157,7 +154,7 @@ public final class Passages {
     return paragraphs;
   }
 
-  /** Appends the words of a line, one space before each but the paragraph's first. */
+  /** Appends the line's words to the paragraph, separated by single spaces. */
   private static void appendWords(String line, StringBuilder paragraph) {
     boolean between = true;
     for (int i = 0; i < line.length(); i++) {
