@@ -31,11 +31,7 @@ public final class ImageCache {
   private final Path ledger;
   private final long bytesMax;
 
-  /**
-   * An image that the agent has loaded.
-   *
-   * @param handle the engine's name for the image
-   */
+  /** A loaded image. {@code handle} is the engine's name for it. */
   public record Entry(ImageDigest digest, String handle, long bytes, long usedMs) {}
 
   /** Removes an image from the engine, or returns false if the image is in use. */
@@ -48,7 +44,7 @@ public final class ImageCache {
     this.bytesMax = bytesMax;
   }
 
-  /** Rebuilds a damaged index. An image whose line is lost is loaded again when a job needs it. */
+  /** Reads the index, and rewrites it without any damaged lines. */
   private Map<ImageDigest, Entry> read() throws IOException {
     String text = Files.notExists(ledger) ? "" : new String(Files.readAllBytes(ledger), UTF_8);
     List<String> lines = text.lines().toList();

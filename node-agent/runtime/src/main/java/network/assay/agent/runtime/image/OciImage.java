@@ -38,7 +38,6 @@ public record OciImage(
     List<Blob> layers,
     JsonNode configuration,
     long unpackedBytes) {
-  /** This machine's operating system and CPU architecture. */
   public static final ImagePlatform PLATFORM = ImagePlatform.linux(System.getProperty("os.arch"));
 
   private static final int BUFFER_BYTES = 64 * 1024;
@@ -77,7 +76,7 @@ public record OciImage(
         layout, new ImageDigest(manifest.digest()), config, layers, configuration, unpacked);
   }
 
-  /** The same layers with another configuration, whose blob is in the folder. */
+  /** Returns this image with another configuration, whose blob must be in {@code folder}. */
   public OciImage withConfig(ImageDigest other) {
     return new OciImage(folder, manifest, other, layers, configuration, unpackedBytes);
   }
@@ -98,7 +97,7 @@ public record OciImage(
     }
   }
 
-  /** Returns the layer's unpacked size. */
+  /** Verifies a layer's compressed and unpacked digests, and returns its unpacked size. */
   private static long verify(
       Path layout, Blob layer, String diffId, long bytesMax, StagingProgress progress)
       throws IOException {
@@ -127,7 +126,6 @@ public record OciImage(
     return length;
   }
 
-  /** Where a layout keeps the blob of a well-formed digest. */
   public static Path blob(Path layout, String digest) {
     return layout.resolve("blobs/sha256").resolve(new ImageDigest(digest).hex());
   }

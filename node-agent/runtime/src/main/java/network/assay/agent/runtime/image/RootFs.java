@@ -41,10 +41,10 @@ public final class RootFs {
   private final Path root;
   private final int owner;
 
-  /** The paths that the current layer wrote, with their parents. Its whiteouts skip them. */
+  /** The paths written by the current layer. Its deletion markers (whiteouts) spare them. */
   private final Set<Path> ofLayer = new HashSet<>();
 
-  /** Writing into a folder changes its time, so folders get theirs at the end. */
+  /** The folders' modification times. They are set last, because adding a file changes them. */
   private final Map<Path, FileTime> folderTimes = new HashMap<>();
 
   private RootFs(Path root, int owner) {
@@ -73,7 +73,7 @@ public final class RootFs {
     target.restoreFolderTimes();
   }
 
-  /** A later layer may have put a link on the way to a folder, which could lead out of the root. */
+  /** Sets the folders' times. Skips paths that contain a link, which could leave the root. */
   private void restoreFolderTimes() throws IOException {
     for (Map.Entry<Path, FileTime> each : folderTimes.entrySet()) {
       Path place = each.getKey();
@@ -93,7 +93,7 @@ public final class RootFs {
     }
   }
 
-  /** Gives the user a name and a home in an image that has no users. */
+  /** Creates an /etc/passwd with a root user, if the image has none. */
   private void passwd() throws IOException, ImageRefusedException {
     Path place = within("etc/passwd");
     if (!Files.exists(place, LinkOption.NOFOLLOW_LINKS)) {
@@ -134,7 +134,7 @@ public final class RootFs {
     }
   }
 
-  /** The file that a whiteout removes. "." and ".." would reach outside the root. */
+  /** Returns the file that a deletion marker (whiteout) names. Rejects "." and "..". */
   private static Path whiteout(Path parent, String name) throws ImageRefusedException {
     String target = name.substring(WHITEOUT.length());
     if (target.isEmpty() || target.equals(".") || target.equals("..")) {
@@ -175,7 +175,6 @@ public final class RootFs {
     // Devices and FIFOs are skipped. The engine adds the necessary ones at run time.
   }
 
-  /** Returns the parent, which exists because no path here is the host's root. */
   private static Path above(Path place) {
     return Objects.requireNonNull(place.getParent());
   }
@@ -193,13 +192,13 @@ public final class RootFs {
     }
   }
 
-  /** Python compiles a module again unless its source has the time that the image gave it. */
+  /** Sets the file's time from the image. With another time, Python would recompile modules. */
   private static void time(Path place, TarArchiveEntry entry) throws IOException {
     Files.getFileAttributeView(place, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
         .setTimes(entry.getLastModifiedTime(), null, null);
   }
 
-  /** A whiteout removes only what lower layers have written, wherever it is in its own layer. */
+  /** Applies a deletion marker: removes the path, except for what the current layer wrote. */
   private void removeLower(Path place) throws IOException {
     if (ofLayer.contains(place)) {
       removeLowerIn(place);

@@ -9,10 +9,9 @@ import java.util.stream.Collectors;
 import network.assay.agent.execute.container.NetworkRule;
 
 /**
- * The layout of a container's outbound access. Programs can use the HTTP proxy at {@link #PROXY}.
- * For other programs, each listed host name maps to a loopback address that forwards its ports.
- *
- * @param places the listeners in the container, each with its destination
+ * The addresses through which a container reaches allowed hosts. Programs can use the HTTP proxy at
+ * {@link #PROXY}. For programs without proxy support, each allowed host name resolves to a loopback
+ * address on which the agent listens and forwards.
  */
 public record EgressPlan(List<Place> places) {
   static final int PROXY_PORT = 3128;
@@ -42,7 +41,6 @@ public record EgressPlan(List<Place> places) {
     return new EgressPlan(places.stream().distinct().toList());
   }
 
-  /** The container's {@code /etc/hosts}. */
   public String hosts() {
     return "127.0.0.1 localhost\n"
         + places.stream()

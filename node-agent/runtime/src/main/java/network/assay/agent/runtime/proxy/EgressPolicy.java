@@ -19,7 +19,6 @@ public record EgressPolicy(
   private static final int CONNECTIONS_MAX = 64;
   private static final long BYTES_MAX = 10L << 30;
 
-  /** Resolves a host name to its addresses. */
   @FunctionalInterface
   public interface Resolver {
     List<InetAddress> resolve(String host) throws UnknownHostException;

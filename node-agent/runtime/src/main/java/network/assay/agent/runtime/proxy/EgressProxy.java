@@ -16,7 +16,7 @@ import network.assay.agent.execute.container.NetworkRule;
 
 /**
  * The proxy for one container's outbound connections, which reaches only the listed destinations.
- * It runs in the agent, so the container has no network access until a stopped agent restarts.
+ * It runs inside the agent, so the container has no network access while the agent is down.
  */
 public final class EgressProxy implements AutoCloseable {
   private static final int HEAD_MS = 30_000;
@@ -52,7 +52,7 @@ public final class EgressProxy implements AutoCloseable {
     }
   }
 
-  /** Binds a listener with retries, because loopback comes up shortly after its namespace. */
+  /** Binds a listener, with retries while the new namespace's loopback interface is still down. */
   private static ServerSocketChannel listener(NetNamespace inside, String address, int port)
       throws IOException, InterruptedException {
     long endNs = System.nanoTime() + LOOPBACK_TIMEOUT_NS;

@@ -55,7 +55,10 @@ record ProxyRequest(String host, int port, boolean tunnel, String head) {
         target.substring(0, colon), Integer.parseInt(target.substring(colon + 1)), true, "");
   }
 
-  /** Rewrites a request with "Connection: close", as the next might be for another server. */
+  /**
+   * Rewrites a plain HTTP request for the server. It adds "Connection: close", because the client's
+   * next request might be for another server.
+   */
   private static ProxyRequest forward(String[] words, String[] lines) {
     URI uri = URI.create(words[1]);
     String host = uri.getHost();

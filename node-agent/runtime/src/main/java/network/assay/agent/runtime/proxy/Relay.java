@@ -29,7 +29,6 @@ final class Relay implements AutoCloseable {
   private final List<Thread> listeners = new CopyOnWriteArrayList<>();
   private volatile String trouble = "";
 
-  /** Handles an accepted connection. */
   interface Service {
     void serve(Socket client)
         throws IOException, EgressFilter.RefusedException, InterruptedException;
@@ -121,7 +120,7 @@ final class Relay implements AutoCloseable {
     try {
       one.close();
     } catch (IOException e) {
-      // The connection is unusable either way.
+      // Ignore the failure: the socket is being discarded anyway.
     }
   }
 

@@ -66,7 +66,7 @@ final class AttestBench {
     figures.put(operation.name() + "_of_floor_percent", percent);
   }
 
-  /** Compares the reference library, which has no cache, with our cold-cache time. */
+  /** Records the JavaScript verifier's time for a quote, and the goal of beating it uncached. */
   private void beside(String quote, double peerNs, Map<String, Double> ours) {
     figures.put("peer_" + quote + "_ns", Math.round(peerNs));
     String[] parts = quote.split("_", -1);

@@ -18,9 +18,9 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * A JMH benchmark that alternates between one operation and only its signature checks, in one
- * thread of a forked process. Both are measured in thread CPU time, so that other load on the
- * machine has little effect, and affects both equally.
+ * A JMH benchmark that times an attestation check and, as a lower bound, only the signature
+ * verifications in that check. The two alternate in one thread and are measured in CPU time, so
+ * that other load on the machine has little effect.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -28,10 +28,7 @@ import org.openjdk.jmh.annotations.State;
 public class AttestBenchmark {
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
-  /**
-   * The warm-up is measured in CPU time, so that the JIT also finishes on a busy machine. A
-   * wall-clock limit ends it in any case.
-   */
+  /** The warm-up's length in CPU time, so that the JIT also finishes on a busy machine. */
   private static final long WARM_CPU_NS = 4_000_000_000L;
 
   private static final long WARM_WALL_NS = 20_000_000_000L;

@@ -38,7 +38,6 @@ final class AttestOperations {
 
   private AttestOperations() {}
 
-  /** All operations over this evidence, in the order of the report. */
   static Map<String, MeasuredOperation> all(RealEvidence evidence) {
     Map<String, MeasuredOperation> all = new LinkedHashMap<>();
     for (String part : QUOTES) {

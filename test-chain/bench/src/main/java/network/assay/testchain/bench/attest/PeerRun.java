@@ -36,12 +36,7 @@ final class PeerRun {
     this.evidence = evidence;
   }
 
-  /**
-   * The measurements of the JavaScript verifier.
-   *
-   * @param ns the mean time of one verification, by quote name
-   * @param notes remarks for the report
-   */
+  /** The JavaScript verifier's mean nanoseconds per verification by quote, and report notes. */
   record Measured(Map<String, Double> ns, Map<String, String> notes) {}
 
   Measured run(int msEach) {

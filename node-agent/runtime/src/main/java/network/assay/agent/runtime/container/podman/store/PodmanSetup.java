@@ -62,7 +62,6 @@ public final class PodmanSetup {
     this.description = description;
   }
 
-  /** Configures podman, and checks whether it can run jobs on this machine. */
   public static PodmanSetup open(ContainerHome home) throws IOException, InterruptedException {
     // The folder is under /run, so that podman can detect a reboot.
     Path volatileFolder = Path.of("/run/assay-" + home.journalId());
@@ -89,7 +88,7 @@ public final class PodmanSetup {
   public static Optional<String> missing() {
     for (String program : List.of("podman", "runc", "conmon", "stdbuf", "mkfs.ext4")) {
       if (Commands.find(program).isEmpty()) {
-        // Installing the package runc beside Docker's own would remove Docker.
+        // Name only the missing package: on a Docker host, installing runc would remove Docker.
         String wanted = PACKAGES.getOrDefault(program, program);
         return Optional.of(program + " is missing: install the package " + wanted);
       }
@@ -178,7 +177,7 @@ public final class PodmanSetup {
     return home.state().resolve("assay-runc");
   }
 
-  /** The programs that the provider lends to rentals. */
+  /** Returns the folder of helper programs that are mounted into rented containers. */
   public Path tools() {
     return home.state().resolve("tools");
   }
@@ -188,7 +187,7 @@ public final class PodmanSetup {
     return home.state().resolve("ended");
   }
 
-  /** Where the wrapper copies the bundles of containers with hooks, by id. */
+  /** Returns the folder to which the runc wrapper copies the config of containers with hooks. */
   public Path bundles() {
     return volatileFolder.resolve("bundles");
   }
@@ -252,9 +251,9 @@ public final class PodmanSetup {
   }
 
   /**
-   * A device's hooks run as the container's root and read the bundle's config.json. From podman 5.2
-   * on, that user cannot reach it, so runc gets a copy. The file holds the job's secrets, so no
-   * other user may read either.
+   * Returns the part of the runc wrapper that copies a container's config.json for device hooks.
+   * The hooks run as the container's root, which cannot reach the original from podman 5.2 on. Both
+   * files hold the job's secrets, so other users must not be able to read them.
    */
   private String bundleScript() {
     return """
