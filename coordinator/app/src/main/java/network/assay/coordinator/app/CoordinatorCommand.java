@@ -77,7 +77,6 @@ public final class CoordinatorCommand {
         + problem.getMessage();
   }
 
-  /** The {@code coordinator} command group, which prints its usage if run alone. */
   @Command(
       name = "coordinator",
       mixinStandardHelpOptions = true,
@@ -101,13 +100,12 @@ public final class CoordinatorCommand {
     }
   }
 
-  /** The {@code up} command, which runs the coordinator. */
   @Command(
       name = "up",
       mixinStandardHelpOptions = true,
       description = "Run the coordinator until it is stopped.")
   public static final class Up implements Callable<Integer> {
-    /** The shutdown timeout. Service managers kill the process one minute after the drain. */
+    /** The shutdown timeout, short enough to exit before a service manager kills the process. */
     private static final Duration STOP_MAX = Duration.ofSeconds(35);
 
     @Option(
@@ -135,8 +133,8 @@ public final class CoordinatorCommand {
     }
 
     /**
-     * Closes the node within a timeout, because a frozen database makes every component wait in
-     * turn. The JVM exits when this hook returns, which is as safe as a crash.
+     * Closes the node within a timeout, because each component would otherwise wait for an
+     * unresponsive database. After a timeout the JVM exits, which is no less safe than a crash.
      */
     private static void stop(CoordinatorNode node) {
       try {
@@ -163,7 +161,6 @@ public final class CoordinatorCommand {
     }
   }
 
-  /** The {@code status} command, which prints a running coordinator's health. */
   @Command(
       name = "status",
       mixinStandardHelpOptions = true,

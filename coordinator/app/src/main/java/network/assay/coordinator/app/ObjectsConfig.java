@@ -28,7 +28,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param bytesMax the limit for the whole store; default 20 GiB
  * @param consumerBytesMax the limit for one consumer's inputs and results; default 10 GiB
  * @param objectBytesMax the limit for one encrypted file; default 4 GiB, at most 5 GiB
- * @param volumeBytesPerDollar how far a dollar of rent lets a rental's volume grow; default 1 TiB
+ * @param volumeBytesPerDollar the storage that a rental may use per dollar paid; default 1 TiB
  */
 public record ObjectsConfig(
     Optional<Path> folder,

@@ -42,7 +42,7 @@ public final class PaymentModule {
   /**
    * The module's dependencies.
    *
-   * @param sessionDepositMin base units that a session must put into escrow
+   * @param sessionDepositMin the minimum deposit for opening a session, in token base units
    */
   public record Parts(
       Database database,
@@ -115,7 +115,6 @@ public final class PaymentModule {
     return vouchers;
   }
 
-  /** Returns the result checks, which use the result keys that this module derives. */
   public ResultChecks results() {
     return results;
   }

@@ -41,7 +41,7 @@ public final class AgentAuthenticator {
     this.clockMs = clockMs;
   }
 
-  /** Verifies the hello's signature and age (at most a minute), and returns its device. */
+  /** Verifies an agent's signed hello message (at most a minute old), and returns its device. */
   public Address greet(byte[] words, byte[] signature) {
     AgentHello hello = AgentHello.fromWords(words);
     Optional<Address> signer = Secp256k1.recover(hello.digest(domain), Signature.of(signature));

@@ -112,7 +112,8 @@ public final class AgentObjectService extends AgentObjectsGrpc.AgentObjectsImplB
   /** Authorizes an upload: the job must be active or paid, and the file within its limit. */
   private Claim claim(ObjectQuery query) {
     Attempt attempt = own(query);
-    // A program's result is delivered once it is paid, which may outlast a short challenge window.
+    // A verified container program delivers its result only after payment. The upload may outlast a
+    // short challenge window, so a paid job may upload in any state.
     if (!(attempt.isPaid()
             && database.transaction(tx -> Deletions.ofJob(tx, attempt.jobId())).isEmpty())
         && attempt.state() != JobState.RUNNING

@@ -78,14 +78,14 @@ public final class AgentServer implements SmartLifecycle, AutoCloseable {
     servers.getLast().shutdown();
   }
 
-  /** Opens the port again. */
   public void acceptNewCalls() {
     int _ = listen(port);
   }
 
   /**
-   * Stops after the HTTP server's grace period, but before that closes its connections. Devices
-   * would otherwise bill the unfinished answers as cancelled by their consumers.
+   * Returns a phase that stops this server after the HTTP server's grace period, but before the
+   * HTTP connections close. Otherwise devices would bill unfinished responses as if their consumers
+   * had cancelled them.
    */
   @Override
   public int getPhase() {

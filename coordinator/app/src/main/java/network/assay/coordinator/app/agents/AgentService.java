@@ -331,8 +331,8 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
   }
 
   /**
-   * Ends the rental of a failed job, unless it is saving its volume. A job that closes during the
-   * save also reports FAILED, but its device may still send the snapshot.
+   * Ends the rental of a failed job, unless the device is still saving the rental's files. If the
+   * job closes on chain during that save, the agent reports FAILED but may still send the snapshot.
    */
   private static void endRental(Transaction tx, long jobId, String cause) {
     boolean isSaving = Rentals.find(tx, jobId).filter(Rentals.Row::isGone).isPresent();

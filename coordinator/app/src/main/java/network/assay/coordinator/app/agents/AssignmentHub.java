@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class AssignmentHub implements Agents, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AssignmentHub.class);
 
-  /** The number of finished jobs in a stream's sent set above which the set is pruned. */
+  /** Finished jobs are pruned from {@code Watch.sent} once it contains more than this many. */
   private static final int FINISHED_MAX = 256;
 
   /** The most streams, at one per device. Further agents are rejected and must retry later. */
@@ -102,7 +102,8 @@ public final class AssignmentHub implements Agents, AutoCloseable {
       here.accept(device);
       deliver(device, watch);
     } catch (RuntimeException e) {
-      // The stream is registered now, so the caller must not end it. The next sweep delivers.
+      // Do not rethrow, as the caller would end a stream that is already registered. The next
+      // sweep() sends the assignments.
       LOG.info("The assignments of device {} are delayed: {}", device, e.getMessage());
     }
   }
@@ -143,7 +144,8 @@ public final class AssignmentHub implements Agents, AutoCloseable {
         return;
       }
       for (Assignment assignment : open) {
-        // A request for a lost specification has no order, and is repeated until answered.
+        // An entry without an order asks the agent for a specification that the database lost. It
+        // is resent until the agent answers.
         if (!assignment.hasOrder() || watch.sent.add(assignment.getJobId())) {
           watch.stream.onNext(assignment);
         }
@@ -188,7 +190,9 @@ public final class AssignmentHub implements Agents, AutoCloseable {
     return watch != null && watch.isOpen();
   }
 
-  /** Asks the device to accept a job early. The job is sent again once it is on chain. */
+  /**
+   * Asks the device to accept a job before it is assigned on chain. The job is sent again later.
+   */
   @Override
   public void ask(long jobId) {
     Optional<Attempt> attempt = database.transaction(tx -> Jobs.attempt(tx, jobId));
@@ -205,12 +209,10 @@ public final class AssignmentHub implements Agents, AutoCloseable {
     }
   }
 
-  /** Returns the devices whose agents are connected. */
   public Set<Address> devices() {
     return Set.copyOf(watches.keySet());
   }
 
-  /** Returns the number of connected agents. */
   public int connected() {
     return watches.size();
   }

@@ -15,7 +15,7 @@ import network.assay.coordinator.app.store.ChangeNotifier;
  * to the agents that are connected to this one.
  */
 public final class Deliveries {
-  /** The interval of the full sweep that makes up for lost notifications. */
+  /** How often all agents' assignments are rechecked, in case a notification was lost. */
   private static final long SWEEP_EVERY_NANOS = 2_000_000_000L;
 
   private final OfferService offerService;
@@ -33,7 +33,7 @@ public final class Deliveries {
     this.hub = hub;
   }
 
-  /** Processes the changes collected since the last step, and sweeps if that is due. */
+  /** Processes the changes collected since the last step, and periodically rechecks all agents. */
   public void step() {
     for (Long jobId = asked.poll(); jobId != null; jobId = asked.poll()) {
       hub.ask(jobId);

@@ -25,7 +25,6 @@ final class HardwareClaims {
   private static final int LIMITS_MAX = 32;
   private static final int CAPABILITY_MAX = 999;
 
-  /** A petabyte. */
   private static final long VRAM_BYTES_MAX = 1L << 50;
 
   private HardwareClaims() {}

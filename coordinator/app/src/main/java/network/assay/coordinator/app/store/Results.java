@@ -11,7 +11,7 @@ import network.assay.contracts.protocol.WorkCommit;
 public final class Results {
   private Results() {}
 
-  /** An encrypted result and the device's signed commitment to its root. */
+  /** An encrypted result, and the device's signed commitment to the result's Merkle roots. */
   public record Result(WorkCommit commit, Signature signature, byte[] ciphertext) {}
 
   /**
@@ -45,7 +45,7 @@ public final class Results {
         .optional();
   }
 
-  /** Returns the result hash that a verdict on this commitment contains. */
+  /** Returns the {@code resultHash} that the oracles' verdict has for the committed result. */
   public static Bytes32 hash(WorkCommit commit) {
     return PackedVerdict.resultHash(commit.ciphertextRoot(), commit.plaintextRoot());
   }
@@ -60,7 +60,7 @@ public final class Results {
         .optional();
   }
 
-  /** Reads a byte range of the ciphertext, or returns empty if its root has changed. */
+  /** Reads a byte range of the result, or returns empty if its Merkle root is not {@code root}. */
   public static Optional<byte[]> slice(
       Transaction tx, long jobId, Bytes32 root, long from, int length) {
     return tx.sql(

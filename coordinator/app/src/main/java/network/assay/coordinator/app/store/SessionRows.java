@@ -15,7 +15,10 @@ import network.assay.contracts.protocol.Signature;
 import network.assay.coordinator.pay.Tickets;
 import org.jspecify.annotations.Nullable;
 
-/** Stores pay-per-request sessions, and which of their vouchers have been spent. */
+/**
+ * Stores pay-per-request sessions and their spent vouchers (the consumer's signed payments). Each
+ * voucher has a number, called its ticket: its cumulative amount divided by the price.
+ */
 public final class SessionRows {
   private static final String ROW =
       "SELECT job_id, consumer, device, acceptor, model, price, funded, expires_at_s, state,"
@@ -23,7 +26,6 @@ public final class SessionRows {
 
   private SessionRows() {}
 
-  /** The stage of a session's life cycle. */
   public enum State {
     OPENING,
     OPEN,
@@ -36,8 +38,8 @@ public final class SessionRows {
    *
    * @param price the price of one request, in base units
    * @param expiresAt chain time in seconds
-   * @param voucher the consumer's signature over the highest ticket; null before the first
-   * @param claimed the highest ticket for which a claim transaction was queued
+   * @param voucher the signature of the highest-numbered voucher; null before the first request
+   * @param claimed the highest voucher number for which a claim transaction was queued
    */
   public record Session(
       long jobId,
@@ -111,7 +113,6 @@ public final class SessionRows {
         .single();
   }
 
-  /** Sets the session's state and expiry time. */
   public static void set(Transaction tx, long jobId, State to, long expiresAt) {
     tx.sql(
             "UPDATE sessions SET state=?, expires_at_s=? WHERE job_id=?",
@@ -121,17 +122,17 @@ public final class SessionRows {
         .update();
   }
 
-  /** Records that a claim transaction was queued for the vouchers up to this ticket. */
+  /** Records that a claim transaction was queued for the vouchers up to number {@code ticket}. */
   public static void claimed(Transaction tx, long jobId, long ticket) {
     tx.sql("UPDATE sessions SET claimed=greatest(claimed, ?) WHERE job_id=?", ticket, jobId)
         .update();
   }
 
   /**
-   * An operation that spends a voucher on one request, or releases it again.
+   * An operation that spends a voucher on one request, or makes that voucher usable again.
    *
    * @param ticket the voucher's number: its cumulative amount divided by the price
-   * @param voucher the signature, or null to release a ticket whose request was not served
+   * @param voucher the signature, or null to undo the spending because the request was not served
    * @param nowS the current Unix time in seconds, to reject vouchers of an expired session
    */
   public record Taking(long jobId, long ticket, @Nullable Signature voucher, long nowS) {}
@@ -169,7 +170,7 @@ public final class SessionRows {
     return answers;
   }
 
-  /** Does {@link Tickets#take} in one SQL statement, as a fast path for a single request. */
+  /** Spends one voucher in a single SQL statement, by the rules of {@link Tickets#take}. */
   private static boolean takeOne(Transaction tx, Taking taking) {
     return tx.sql(
                 "UPDATE sessions SET highest=greatest(highest, n), served=served+1,"

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record Usage(@Nullable Long cpuMs, @Nullable Long memoryPeakBytes, @Nullable Long ioBytes) {
 
-  /** Stores this usage for the job, replacing the previous report. */
   public void put(Transaction tx, long jobId, long atMs) {
     tx.sql(
             "INSERT INTO usage(job_id, cpu_ms, memory_peak_bytes, io_bytes, at_ms) VALUES (?,?,?,?,?)"
@@ -29,14 +28,13 @@ public record Usage(@Nullable Long cpuMs, @Nullable Long memoryPeakBytes, @Nulla
         .update();
   }
 
-  /** Returns the latest usage reported for the job. */
   public static Optional<Usage> of(Transaction tx, long jobId) {
     return tx.sql("SELECT cpu_ms, memory_peak_bytes, io_bytes FROM usage WHERE job_id=?", jobId)
         .query((row, _) -> new Usage(number(row, 1), number(row, 2), number(row, 3)))
         .optional();
   }
 
-  /** Deletes the usage of this job, and of all jobs without a report for a day. */
+  /** Deletes the usage of this job, and of all jobs whose usage was not updated for a day. */
   public static void drop(Transaction tx, long jobId, long nowMs) {
     tx.sql("DELETE FROM usage WHERE job_id=? OR at_ms<?", jobId, nowMs - 86_400_000L).update();
   }

@@ -17,7 +17,6 @@ public final class Webhooks {
 
   private Webhooks() {}
 
-  /** Sets the order's webhook, replacing any earlier one. */
   public static void put(Transaction tx, Bytes32 orderHash, String url, byte[] secret) {
     tx.sql(
             "INSERT INTO webhooks(order_hash, url, secret) VALUES (?,?,?) ON CONFLICT (order_hash)"
@@ -71,7 +70,6 @@ public final class Webhooks {
     return event.replaceAll("(?<!^)([A-Z])", ".$1").toLowerCase(Locale.ROOT);
   }
 
-  /** One message to be sent. */
   public record Delivery(
       long id, Bytes32 orderHash, String url, byte[] secret, String body, int tries) {}
 
@@ -101,7 +99,6 @@ public final class Webhooks {
         .list();
   }
 
-  /** Marks a message as delivered. */
   public static void done(Transaction tx, long id, String answer) {
     tx.sql("UPDATE deliveries SET state='DONE', answer=? WHERE id=?", answer, id).update();
   }
