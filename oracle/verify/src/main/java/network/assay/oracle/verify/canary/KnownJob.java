@@ -24,11 +24,11 @@ import network.assay.oracle.verify.work.Band;
 import network.assay.oracle.verify.work.ModelRunner;
 
 /**
- * A one-passage embedding job whose full result, and therefore correct verdict, is known.
+ * A test job that embeds one passage of text, so that its correct verdict can be computed.
  *
- * <p>The device's signed root commits to a single embedding, so every sample includes it. An oracle
- * that signed OK for a wrong embedding therefore did not verify the job. FRAUD on correct work
- * proves nothing, because a device can withhold its openings from one oracle.
+ * <p>The device's signed root commits to a single embedding, so every oracle's sample includes it.
+ * An oracle that signed OK for a wrong embedding therefore did not verify the job. A FRAUD verdict
+ * on correct work proves nothing, because a device can withhold the sample from one oracle.
  */
 public final class KnownJob {
   private final long jobId;
@@ -82,7 +82,10 @@ public final class KnownJob {
     return new KnownJob(commit.jobId(), right, ok);
   }
 
-  /** Applies the oracles' intake checks, since a bundle that they would refuse proves nothing. */
+  /**
+   * Validates the evidence bundle as an oracle does on upload. A bundle that oracles would refuse
+   * cannot be used to test them.
+   */
   private static BundleIntake.Usable usable(byte[] bytes, Eip712Domain market) {
     EvidenceBundle bundle = EvidenceBundle.parse(bytes);
     Bytes32 orderHash = bundle.order().digest(market);
@@ -124,7 +127,10 @@ public final class KnownJob {
     return right;
   }
 
-  /** Returns the verdict with this hash, or empty if the hash is for another payment or result. */
+  /**
+   * Returns the verdict code whose verdict on this job has the given hash. Returns empty if the
+   * hash belongs to a verdict with another payment or result.
+   */
   public Optional<VerdictCode> said(Bytes32 verdictHash) {
     return Arrays.stream(VerdictCode.values())
         .filter(code -> verdict(code).hash().equals(verdictHash))
@@ -137,7 +143,10 @@ public final class KnownJob {
         : new PackedVerdict(jobId, code, BigInteger.ZERO, Bytes32.ZERO);
   }
 
-  /** Whether signing this verdict proves that an oracle did not verify: OK for a wrong result. */
+  /**
+   * Whether the hash is that of an OK verdict although the job's result is wrong. A signature on
+   * such a verdict proves that the oracle did not verify the job.
+   */
   public boolean isProof(Bytes32 verdictHash) {
     return right == VerdictCode.FRAUD && verdictHash.equals(ok.hash());
   }

@@ -13,19 +13,19 @@ import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.work.gemm.GemmCheck;
 
 /**
- * Checks that a device's commitment in a GPU challenge is the work that its seed defines. An
- * opening has the timed memory labels ({@code MemoryOpening}) first, then the matrix rows ({@code
- * MatrixOpening}).
+ * Checks that a device did the work of a GPU challenge, a timed test of its memory and speed. The
+ * device sends an opening: the sampled values with their Merkle proofs. The opening has the memory
+ * values ({@code MemoryOpening}) first, then the matrix rows ({@code MatrixOpening}).
  */
 public final class ChallengeCheck {
   private ChallengeCheck() {}
 
   /**
-   * Checks an opening.
+   * Checks the sampled memory values and matrix rows against the device's commitment.
    *
    * @param randomness the sample's seed from the oracles' nonces, unknown when the device committed
    * @param own this oracle's secure random generator, used only after the commitment
-   * @param memoryShown called when the last memory label has been read
+   * @param memoryShown called when the memory values have passed, before the matrix rows are read
    */
   public static Finding check(
       ClassProfile profile,

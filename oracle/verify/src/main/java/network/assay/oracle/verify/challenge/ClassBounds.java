@@ -13,7 +13,6 @@ public enum ClassBounds {
   FULL,
   /** Reduced rate: at most 1.5 times the class's median time, plus a round trip. */
   REDUCED,
-  /** Slower than the class. */
   TOO_SLOW,
   /** Below 0.8 times the class's median time, so the GPU is not of the claimed class. */
   TOO_FAST;

@@ -12,9 +12,11 @@ import network.assay.contracts.protocol.challenge.MemoryOpening;
 import network.assay.oracle.verify.Finding;
 
 /**
- * Checks that sampled memory labels derive from their parents under the committed root. If a
- * fraction f of the labels is wrong, the check passes with probability (1−f)^64, or 3.8 % at f = 5
- * %. A device without the memory must recompute labels, which takes measurable time.
+ * Checks a sample of the values (labels) with which a device filled its GPU memory. Each label must
+ * be the hash of certain earlier labels, its parents, and must match the committed root.
+ *
+ * <p>If a fraction f of the labels is wrong, the check passes with probability (1−f)^64, or 3.8 %
+ * at f = 5 %. A device without the memory must recompute labels, which takes measurable time.
  */
 public final class MemoryCheck {
   private MemoryCheck() {}

@@ -39,7 +39,7 @@ import network.assay.contracts.protocol.payment.PaymentAuthorization;
 import network.assay.contracts.protocol.payment.PaymentMethods;
 import org.jspecify.annotations.Nullable;
 
-/** Checks a receipt offline; see docs/reference/receipt-format.md for what each check binds. */
+/** Verifies a job's receipt offline. docs/reference/receipt-format.md describes each check. */
 public final class ReceiptVerifier {
   private final Receipt fullReceipt;
   private final Receipt.Authenticated receipt;
@@ -55,14 +55,13 @@ public final class ReceiptVerifier {
   /**
    * Runs the checks in order and stops at the first failure.
    *
-   * @param trustedCommittee the epoch digest that the caller trusts; if null, the caller must
-   *     compare the returned digest itself
+   * @param trustedCommittee the digest of the oracle committee that the caller trusts; if null, the
+   *     caller must check the returned digest itself
    */
   public static ReceiptVerdict verify(Receipt receipt, @Nullable Bytes32 trustedCommittee) {
     return new ReceiptVerifier(receipt, trustedCommittee).run();
   }
 
-  /** Thrown by a check's body to fail that check. */
   private static final class CheckFailed extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -71,7 +70,6 @@ public final class ReceiptVerifier {
     }
   }
 
-  /** The code of one check. It throws an exception if the check fails. */
   private interface Body<T> {
     T run();
   }
@@ -144,8 +142,8 @@ public final class ReceiptVerifier {
       Optional<Eip712Domain> metered) {
 
     /**
-     * Returns the domain in which the Order, Offer and Accept are signed. A fixed-price receipt
-     * must not name a metered market, because no signature would bind that address.
+     * Returns the domain in which the Order, Offer and Accept are signed. A fixed-price job's
+     * receipt must not name the metered market contract, because no signature covers that address.
      */
     Eip712Domain termsDomain(EvidenceLeaf leaf) {
       same("a metered market is named", metered.isPresent(), JobIds.isMetered(leaf.jobId()));
@@ -190,16 +188,15 @@ public final class ReceiptVerifier {
 
   private Void payment(Domains domains, Order order, EvidenceLeaf leaf) {
     Receipt.Payment payment = receipt.payment();
-    // A contract wallet's authorisation cannot be checked offline, and is left out like a deposit.
+    // A contract wallet's signature cannot be checked offline, so the receipt omits it.
     boolean byContractWallet =
         order.lane() == PaymentMethods.EIP3009 && payment.signature().equals(Signature.NONE.hex());
     if (byContractWallet
         || Set.of(PaymentMethods.PRIOR_BALANCE, PaymentMethods.EIP2612, PaymentMethods.DEPOSIT)
             .contains(order.lane())) {
-      // A consumer that funds an order by its own call or through the order's deposit address signs
-      // nothing that names the order. The committee's report is then the evidence of payment,
-      // because the committee reports only jobs that the market holds. A permit does not name an
-      // order, so it also requires the consumer's signature of the Order.
+      // These payments include no signature over the order, so the committee's report is the proof
+      // of payment: oracles report only on funded jobs. An EIP-2612 permit does not name an order,
+      // so it also requires the consumer's signature of the Order.
       if (order.lane() == PaymentMethods.EIP2612
           || !payment.signature().equals(Signature.NONE.hex())) {
         requireSignedBy("order", leaf.orderHash(), payment.signature(), order.consumer());
@@ -436,7 +433,6 @@ public final class ReceiptVerifier {
     return done();
   }
 
-  /** Decodes a struct from its ABI words. */
   private interface Reader<T> {
     T read(byte[] words);
   }

@@ -14,14 +14,13 @@ import network.assay.contracts.protocol.Address;
 /**
  * Decides whether the results of replicated work agree well enough to be accepted.
  *
- * <p>Matching results form a group. From the members' credibility, the class computes the
- * conditional probability that one group is right and all others are wrong. Wrong results are
- * assumed to match each other, because cheating providers may collude.
+ * <p>Providers with matching results form a group. From each provider's {@link Credibility}, the
+ * class computes the probability that one group is right and all others are wrong. Wrong results
+ * are assumed to match each other, because cheating providers may collude.
  */
 public final class Agreement {
   private Agreement() {}
 
-  /** The outcome of comparing the results. */
   public sealed interface Decision {}
 
   /**
@@ -33,7 +32,7 @@ public final class Agreement {
   public record Agreed(Set<Address> group, Set<Address> others, double probability)
       implements Decision {}
 
-  /** No group is probable enough yet, so another replica is needed. */
+  /** No result is likely enough to be correct, so another provider must run the job. */
   public record Undecided(double probability) implements Decision {}
 
   /**

@@ -31,11 +31,7 @@ public final class Canaries {
   private final List<Canary> pool = new ArrayList<>();
   private final Map<Address, Set<Bytes32>> known = new HashMap<>();
 
-  /**
-   * Creates an empty pool.
-   *
-   * @param most the maximum number of canaries; the oldest are evicted first
-   */
+  /** Creates a pool of at most {@code most} canaries, which evicts the oldest first. */
   public Canaries(int most) {
     this.most = most;
   }
@@ -59,7 +55,8 @@ public final class Canaries {
   }
 
   /**
-   * Decides whether a provider's next job is a canary. If so, returns one and marks it as seen.
+   * Decides at random whether a provider's next job is a canary. If so, returns a canary that is
+   * new to this provider, and marks it as seen.
    *
    * @param seed a secret random value, fresh for each call
    * @param ratePpm the rate from {@link AuditRate}

@@ -17,7 +17,7 @@ import network.assay.contracts.protocol.ProtocolException;
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by similarity, never with equals
 public record Frame(int width, int height, float[] luma) {
-  /** The limit (4K), so that a small malicious file cannot exhaust an oracle's memory. */
+  /** The pixel limit (4K), so that a small malicious file cannot exhaust an oracle's memory. */
   public static final int PIXELS_MAX = 3_840 * 2_160;
 
   public Frame {
@@ -46,11 +46,7 @@ public record Frame(int width, int height, float[] luma) {
     return 0.299f * red + 0.587f * green + 0.114f * blue;
   }
 
-  /**
-   * Decodes an untrusted PNG file. Its dimensions are checked before any pixel is decoded.
-   *
-   * @param png the file's content
-   */
+  /** Decodes an untrusted PNG file. Its dimensions are checked before any pixel is decoded. */
   public static Frame png(byte[] png) {
     Iterator<ImageReader> readers = ImageIO.getImageReadersByFormatName("png");
     ImageReader reader = readers.next();

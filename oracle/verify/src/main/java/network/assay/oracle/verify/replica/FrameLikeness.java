@@ -17,7 +17,6 @@ public record FrameLikeness(int meanMin, int worstMin) implements BiPredicate<Fr
   private static final double C1 = 0.01 * 255 * 0.01 * 255;
   private static final double C2 = 0.03 * 255 * 0.03 * 255;
 
-  /** Requires both thresholds to be from 0 to 1,000. */
   public FrameLikeness {
     if (meanMin < 0 || meanMin > 1_000 || worstMin < 0 || worstMin > 1_000) {
       throw new IllegalArgumentException(

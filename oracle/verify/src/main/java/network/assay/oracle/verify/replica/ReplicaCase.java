@@ -6,7 +6,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.verify.work.SignedOpening;
 
 /**
- * The evidence of all replicas of a job, ordered by seat.
+ * The evidence of all replicas of a job, ordered by replica number (seat).
  *
  * @param drawBlock the hash of the block that seeded the selection of the providers
  */
@@ -18,8 +18,8 @@ public record ReplicaCase(Bytes32 drawBlock, List<Seat> seats) {
   /**
    * The evidence of one replica.
    *
-   * @param bundle the certified evidence bundle, or empty if there is none
-   * @param openings the openings received from the device
+   * @param bundle the evidence that a quorum of oracles acknowledged, if any
+   * @param openings the device's signed disclosures of its result
    */
   public record Seat(SeatOnChain onChain, Optional<byte[]> bundle, List<SignedOpening> openings) {
     public Seat {

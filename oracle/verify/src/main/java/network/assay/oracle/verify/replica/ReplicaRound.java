@@ -6,18 +6,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Decides when the commit phase of replicated work ends, so that no device can copy a result. An
- * oracle acknowledges no more commitments once it has revealed its draw, and a device opens its
- * result only after a quorum has done so. Any two quorums share an honest oracle, so every
- * certified commitment was made before any result was opened.
+ * Decides until when the devices of a replicated job may commit to their results.
+ *
+ * <p>This deadline prevents copying. An oracle acknowledges no more commitments after it has
+ * revealed its sampling seed, and a device discloses its result only after a quorum has revealed.
+ * Any two quorums share an honest oracle, so every certified commitment precedes all disclosures.
  *
  * @param seats the on-chain state of each replica
- * @param runWindowS the run window of each Order
+ * @param runWindowS the time that each device has for its job, in seconds
  */
 public record ReplicaRound(List<SeatOnChain> seats, long runWindowS) {
   /**
-   * The commit phase ends this long before the earliest run window does, so that the first device
-   * still has time to open its result and get a verdict.
+   * Commitments close this many seconds before the earliest replica's deadline, so that its device
+   * still has time to disclose its result and get a verdict.
    */
   public static final long MARGIN_S = 30;
 
@@ -25,7 +26,7 @@ public record ReplicaRound(List<SeatOnChain> seats, long runWindowS) {
     seats = List.copyOf(seats);
   }
 
-  /** Jobs whose devices may still commit. */
+  /** Returns the job ids of the replicas whose devices may still commit to a result. */
   public Set<Long> awaited(long nowS) {
     OptionalLong first =
         seats.stream().mapToLong(SeatOnChain::acceptedAtS).filter(at -> at > 0).min();

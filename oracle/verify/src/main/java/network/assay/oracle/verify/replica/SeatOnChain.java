@@ -22,7 +22,7 @@ public record SeatOnChain(
     long acceptedAtS,
     long deadlineS) {
 
-  /** Whether its device may still commit to an answer. */
+  /** Whether this replica's device may still commit to a result. */
   boolean isOpen(long nowS) {
     boolean underWay =
         state == JobState.FUNDED

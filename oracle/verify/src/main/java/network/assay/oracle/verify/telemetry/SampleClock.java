@@ -32,7 +32,6 @@ final class SampleClock {
     }
   }
 
-  /** Checks the next sample against the previous ones. */
   Finding tick(TelemetrySample sample) {
     if (Long.compareUnsigned(sample.wallMs(), wallMs) < 0) {
       return backwards("wallMs", sample.wallMs(), wallMs);

@@ -21,14 +21,14 @@ import network.assay.oracle.verify.Domains;
 import network.assay.oracle.verify.Finding;
 
 /**
- * Checks a job's telemetry (sections 10 and 11 of the bundle; docs/PROTOCOL.md §5, Telemetry). The
- * evidence leaf gets the last batch's digest if the hash chain is valid, and "void" otherwise. All
- * oracles must compute the same digest, so the check uses only the bundle, the on-chain job, and
- * the conflicting batches that oracles have exchanged.
+ * Checks a job's telemetry (sections 10 and 11 of the bundle; docs/PROTOCOL.md §5, Telemetry).
+ *
+ * <p>The check yields the last batch's digest if the telemetry is valid, and otherwise {@code
+ * TELEMETRY_VOID}. All oracles must compute the same digest, so the check uses only the bundle, the
+ * on-chain job, and the conflicting batches that oracles have exchanged.
  */
 public final class TelemetryCheck {
 
-  /** The only schema that this version reads. */
   public static final int SCHEMA_VERSION = 1;
 
   private final ChainJob job;
@@ -39,11 +39,7 @@ public final class TelemetryCheck {
     this.market = market;
   }
 
-  /**
-   * The result of the telemetry check.
-   *
-   * @param digest the leaf's telemetryDigest
-   */
+  /** The check's finding, and the telemetry digest to record in the job's {@link EvidenceLeaf}. */
   public record Result(Finding finding, Bytes32 digest) {}
 
   /**
@@ -75,8 +71,8 @@ public final class TelemetryCheck {
   }
 
   /**
-   * Requires nonces from f+1 oracles of the committee, issued after the Accept. At least one is
-   * then from an honest oracle, which proves that the telemetry was not prepared in advance.
+   * Checks that the bundle has nonces from f+1 oracles, issued after the device accepted the job.
+   * At least one is then from an honest oracle, so the telemetry was not prepared in advance.
    */
   public static Finding nonces(
       EvidenceBundle bundle, ChainJob job, Committee committee, Domains domains) {

@@ -35,7 +35,6 @@ public record Checkpoint(int step, double[] weights, double[] means, double[] sq
     return out.array();
   }
 
-  /** Parses untrusted bytes. */
   public static Checkpoint parse(byte[] bytes, TrainingInput.Plan plan) {
     if (bytes.length != bytes(plan)) {
       throw new ProtocolException("WRONG_LENGTH", bytes(plan), bytes.length);
@@ -62,7 +61,7 @@ public record Checkpoint(int step, double[] weights, double[] means, double[] sq
         .allMatch(Double::isFinite);
   }
 
-  /** Returns this checkpoint's leaf hash in the Merkle tree of the workRoot. */
+  /** Returns this checkpoint's leaf hash in the Merkle tree to which the device commits. */
   public Bytes32 leaf() {
     return Merkle.leaf(toBytes());
   }

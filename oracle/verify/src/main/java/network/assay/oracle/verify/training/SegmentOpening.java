@@ -13,9 +13,11 @@ import network.assay.contracts.protocol.WorkCommit;
 import network.assay.oracle.verify.Finding;
 
 /**
- * The opening of one training segment, from a committed checkpoint to the next. The encoding is
- * {@code u32 length ‖ checkpoint ‖ path ‖ next leaf 32 ‖ path ‖ path of the last checkpoint}. Each
- * Merkle path is {@code u8 count ‖ hashes}. The oracle's draw seed determines the segment.
+ * The data with which a device proves one training segment, the steps between two checkpoints. Each
+ * oracle's random seed selects the segment.
+ *
+ * <p>The encoding is {@code u32 length ‖ checkpoint ‖ path ‖ next leaf 32 ‖ path ‖ path of the last
+ * checkpoint}. Each Merkle path is {@code u8 count ‖ hashes}.
  */
 @SuppressWarnings("ArrayRecordComponent") // almost a megabyte, so not copied
 public record SegmentOpening(
@@ -28,7 +30,7 @@ public record SegmentOpening(
   }
 
   /**
-   * Opens a segment.
+   * Collects a segment's first checkpoint and its Merkle proofs.
    *
    * @param checkpoints the Merkle tree of all checkpoints
    * @param read returns the bytes of the checkpoint with the given index
@@ -55,7 +57,6 @@ public record SegmentOpening(
     path.forEach(out::raw);
   }
 
-  /** Parses untrusted bytes. */
   public static SegmentOpening parse(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);
     SegmentOpening opening =
@@ -89,7 +90,7 @@ public record SegmentOpening(
     return check(commit, new TrainingReplay(input), drawSeed, opening);
   }
 
-  /** The same check, with a replay that is shared by all samples of the job. */
+  /** Re-runs the sampled segment, using a replay that all samples of the job share. */
   public static Finding check(
       WorkCommit commit, TrainingReplay replay, Bytes32 drawSeed, byte[] opening) {
     int segment = drawn(commit, drawSeed);

@@ -17,7 +17,10 @@ public final class TrainingInput {
 
   public static final int SEGMENTS_MAX = 4_096;
 
-  /** The limit on parameters × samples per segment, so that an oracle's re-run takes seconds. */
+  /**
+   * The limit on the work between two checkpoints, as parameters × samples. It keeps an oracle's
+   * re-run of one such segment to seconds.
+   */
   private static final long SEGMENT_WORK_MAX = 1L << 31;
 
   /** The limit on parameters × samples per job, which oracles may have to re-run in full. */
@@ -90,7 +93,7 @@ public final class TrainingInput {
       return Math.ceilDiv(steps, every);
     }
 
-    /** Parameters × samples of the whole training. */
+    /** Returns the job's total work: the number of parameters times the samples in all steps. */
     public long work() {
       return (long) steps * batch * parameters();
     }
@@ -120,7 +123,6 @@ public final class TrainingInput {
     }
   }
 
-  /** Parses untrusted bytes. */
   public static TrainingInput parse(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);
     int version = in.u8();

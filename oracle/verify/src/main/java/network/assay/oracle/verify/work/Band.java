@@ -6,17 +6,17 @@ import java.util.function.ToDoubleBiFunction;
 import network.assay.oracle.verify.Finding;
 
 /**
- * The tolerance between a provider's values and a single-precision re-run; part of the policy.
+ * The tolerance (band) for differences between a provider's values and an oracle's fp32 re-run.
  *
- * <p>An embedding is accepted if its relative L2 distance is within the band. A row ({@link
- * MixedRows}, of norm one) is accepted if the norm of its difference is within {@value #ROWS}
- * bands. Both are rejected above {@value #MARGIN} bands. Distances in between are inconclusive, so
- * that no provider is slashed for a new processor's rounding. A negated vector has distance 2.
+ * <p>An embedding is accepted if its relative L2 distance is at most the tolerance. A row of {@link
+ * MixedRows} is accepted if its absolute L2 distance is at most {@value #ROWS} times the tolerance.
+ * Both are rejected above {@value #MARGIN} times the tolerance. Distances in between are
+ * inconclusive, so that no provider is slashed for a new processor's rounding.
  *
  * <p>docs/reference/built-in-workloads.md has the measurements behind these numbers.
  *
- * @param precision the profile, such as {@code fp32}
- * @param accepted largest relative L2 that is accepted
+ * @param precision the model's number format, such as {@code fp32}
+ * @param accepted the tolerance, as a relative L2 distance
  */
 public record Band(String precision, double accepted) {
 
@@ -27,8 +27,8 @@ public record Band(String precision, double accepted) {
   public static final double ROWS = 2;
 
   /**
-   * The band of a precision profile. There is none for int8: quantised sums differ between machines
-   * by as much as a wrong answer does.
+   * Returns the tolerance for a number format, or empty if the format is unsupported. For example,
+   * int8 is unsupported because its sums differ between machines as much as wrong answers do.
    */
   public static Optional<Band> of(String precision) {
     return switch (precision) {
@@ -40,9 +40,9 @@ public record Band(String precision, double accepted) {
   }
 
   /**
-   * Judges an embedding, {@code got} from the provider, against {@code want} from the re-run.
+   * Compares the provider's embedding, {@code got}, with the re-run's, {@code want}.
    *
-   * @param what names the vector in findings
+   * @param what the vector's name for messages
    */
   public Finding judge(String what, float[] got, float[] want) {
     return judge(what, got, want, RelativeL2::between, accepted);
@@ -76,10 +76,10 @@ public record Band(String precision, double accepted) {
   }
 
   /**
-   * Checks a greedily decoded token against the re-run's logits. If a provider's logits are within
-   * the band by relative L2, its token's logit is at most √2 · band · ‖logits‖ below the largest,
-   * since that bounds the sum of both errors. The distance is therefore that gap divided by √2 ·
-   * ‖logits‖.
+   * Checks that the provider's token is the re-run's most likely token, within the tolerance.
+   *
+   * <p>Rounding within the tolerance can put the token's logit at most √2 · tolerance · ‖logits‖
+   * below the largest logit. The gap is therefore divided by √2 · ‖logits‖ before the comparison.
    */
   public Finding judgeToken(String what, ModelRunner.Choice choice) {
     double distance = (choice.largest() - choice.said()) / (Math.sqrt(2) * choice.length());

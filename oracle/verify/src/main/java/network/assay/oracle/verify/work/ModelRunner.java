@@ -27,26 +27,29 @@ public interface ModelRunner {
     return Optional.empty();
   }
 
-  /** The program of this id, if this oracle re-runs it. */
+  /** Returns the listed container program with this id, or empty if this oracle does not run it. */
   default Optional<Program> program(Bytes32 id) {
     return Optional.empty();
   }
 
-  /** Re-runs the units of one program. Thread-safe. */
+  /** Re-runs parts (units) of a container program's jobs, such as single frames. Thread-safe. */
   interface Program {
     ProgramManifest manifest();
 
     /** Returns false if a local failure kept this oracle from storing one of the job's files. */
     boolean keptFilesOf(long jobId);
 
-    /** Checks a unit. Files that are not in the input were received with the job's openings. */
+    /**
+     * Re-runs one unit of the job and checks the provider's output. The unit may also read files
+     * that are not in {@code input}, which the device uploaded for the job's sample.
+     */
     Finding check(long jobId, UnitTask task, FilePackage.Input input);
   }
 
   /** A loaded chat model. Thread-safe. */
   interface Talker {
 
-    /** Returns the precision profile; see {@link Model#precision}. */
+    /** Returns the model's number format; see {@link Model#precision}. */
     String precision();
 
     /**
@@ -91,13 +94,13 @@ public interface ModelRunner {
   /** A loaded embedding model. Thread-safe. */
   interface Model {
 
-    /** Precision profile that is part of the model's hash, such as {@code fp32}. */
+    /** Returns the model's number format, such as {@code fp32}. The model's hash covers it. */
     String precision();
 
-    /** Width of rows and embeddings. */
+    /** Returns the number of values in each row and in each embedding. */
     int dimensions();
 
-    /** Returns the number of rows that {@link #run} would produce, at least one. This is cheap. */
+    /** Returns the passage's token count, at least one, without running the model. */
     int tokens(String passage);
 
     /**
@@ -110,10 +113,9 @@ public interface ModelRunner {
   }
 
   /**
-   * The output of a run. The arrays are shared and must not be modified.
+   * The output of a run. All values are finite. The arrays are shared and must not be modified.
    *
-   * @param rows [tokens][dimensions], finite: {@link MixedRows} of the last hidden rows
-   * @param embedding [dimensions], finite
+   * @param rows the last hidden states after {@link MixedRows}, indexed as [token][dimension]
    */
   @SuppressWarnings("ArrayRecordComponent") // compared number by number, never with equals
   record Rerun(float[][] rows, float[] embedding) {}

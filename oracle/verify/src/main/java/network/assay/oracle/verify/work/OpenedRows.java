@@ -15,13 +15,12 @@ import network.assay.contracts.protocol.work.EmbeddingLeaves;
 import network.assay.oracle.verify.Finding;
 
 /**
- * Collects the sampled rows from all received openings, and verifies their Merkle proofs against
- * the committed roots.
+ * Collects the rows that oracles sampled from an embedding job, and verifies their Merkle proofs.
+ * The rows arrive in openings, which are the device's signed responses to the samples.
  *
- * <p>Only bytes that the device signed count, because others relay openings. Rows that no oracle
- * sampled are ignored, so that nobody can cause an oracle more work than the samples require. If a
- * sampled row is opened more than once, every copy must be valid, so that the order of arrival does
- * not affect the result.
+ * <p>Openings without the device's signature are ignored, because other parties relay them. Rows
+ * that no oracle sampled are ignored too, which bounds an oracle's work. If a sampled row arrives
+ * more than once, every copy must be valid, so that the order of arrival does not matter.
  */
 public final class OpenedRows {
 
@@ -38,9 +37,7 @@ public final class OpenedRows {
     this.rowMap = rowMap;
   }
 
-  /**
-   * A row with valid Merkle proofs: the provider's values for a token, and its unit's embedding.
-   */
+  /** A verified row: the provider's values for one token, and the embedding of its passage. */
   @SuppressWarnings("ArrayRecordComponent") // compared number by number, never with equals
   public record Opened(int row, RowMap.Place place, float[] mixed, float[] embedding) {}
 
