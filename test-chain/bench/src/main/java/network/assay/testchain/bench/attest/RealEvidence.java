@@ -33,11 +33,7 @@ final class RealEvidence {
     return PublicData.find(from, "vectors").map(RealEvidence::new);
   }
 
-  /**
-   * One row of scenarios.csv.
-   *
-   * @param tcbInfo a file name, as are the next four components
-   */
+  /** One row of scenarios.csv. The first six components are file names. */
   record Scenario(
       String quote,
       String tcbInfo,

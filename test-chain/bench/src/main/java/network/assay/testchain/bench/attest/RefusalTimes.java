@@ -46,7 +46,6 @@ final class RefusalTimes {
     this.evidence = evidence;
   }
 
-  /** Parses bytes, and throws if they are malformed. */
   private interface Parser {
     void take(byte[] bytes);
   }
@@ -58,7 +57,6 @@ final class RefusalTimes {
    */
   record Times(long meanNs, long p99Ns, int items) {}
 
-  /** Measures all parsers, and returns their times by name. */
   Map<String, Times> measure() {
     Map<String, Times> all = new LinkedHashMap<>();
     Attestation verifiers = Verifiers.all();
@@ -112,7 +110,7 @@ final class RefusalTimes {
         .accepted();
   }
 
-  /** Measures each kind of corrupted collateral with a valid quote, then the import check. */
+  /** Times the rejection of corrupted collateral, both during a quote's check and on import. */
   private void collateral(Map<String, Times> all) {
     RealEvidence.Scenario s = evidence.scenario("quote_v4_tdx");
     byte[] quote = evidence.bytes(s.quote());
@@ -127,8 +125,8 @@ final class RefusalTimes {
           bytes -> {
             Item item = Item.of(kind, "damaged", bytes);
             Collateral with = (k, key) -> k == kind ? List.of(item) : good.find(k, key);
-            // Use new verifiers, because untrusted collateral would not be cached. Variants whose
-            // signed content is intact are accepted, and are not counted.
+            // Create new verifiers each time, so that no cache affects the timing. A corruption
+            // that leaves the signed content intact is accepted, and that variant is not counted.
             var _ = accepted(Verifiers.all(), Evidence.of(Family.TDX, quote), with, s.at());
           };
       all.put(

@@ -15,10 +15,10 @@ import java.util.stream.IntStream;
 
 /** Sends unsigned uploads to the coordinator that never finish, and retries rejected ones. */
 final class SlowUploads implements AutoCloseable {
-  /** Near the largest request, so that each holds as much memory as it can. */
+  /** Close to the request size limit, so that each upload occupies as much memory as possible. */
   private static final int BODY_BYTES = 2_700_000;
 
-  /** 24 such uploads just fit the default limit of 64 MB. A larger size would get one rejected. */
+  /** Chosen so that 24 uploads just fit into the coordinator's default memory limit of 64 MB. */
   private static final int SENT_BYTES = 2_666_000;
 
   private static final int PAUSE_MS = 3_000;
@@ -45,7 +45,7 @@ final class SlowUploads implements AutoCloseable {
     }
   }
 
-  /** Each sender has an address of its own, which it states as the operator's nginx would. */
+  /** Sends one upload. Each sender has its own client address in X-Forwarded-For. */
   private void upload(int sender) {
     String head =
         """

@@ -11,9 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads gas figures from the contracts' Forge tests, for calls that no client sends: metered
- * requests, and the on-chain proof of one entry of a matrix product. Each call runs as its own
- * transaction, including calldata and the 21,000 base gas. The dispute's settlement is a stub.
+ * Reads gas figures from the contracts' Forge tests: for metered requests, and for the on-chain
+ * proof of one entry of a matrix product. Each call runs as its own transaction, including calldata
+ * and the 21,000 base gas. The dispute's settlement is a stub.
  */
 final class ForgeGas {
   /** Maps the prefix of an output line to the name of its figure. */
@@ -63,7 +63,6 @@ final class ForgeGas {
     }
   }
 
-  /** Extracts the figures from Forge's output, and throws if one is missing. */
   static Map<String, Long> parse(String output) {
     Map<String, Long> found = new LinkedHashMap<>();
     Matcher lines = LINE.matcher(output);

@@ -54,15 +54,13 @@ import network.assay.testchain.devnet.AssayHome;
 import network.assay.testchain.devnet.HardhatChain;
 import network.assay.testchain.devnet.TestChain;
 
-/**
- * Measures the gas of every contract operation that has a goal. The keys are derived from public
- * strings.
- */
+/** Measures the gas of contract operations, using test keys derived from public strings. */
 final class GasBench {
   private static final int BATCH = 100;
 
   /**
-   * Waits in seconds after which all pay has matured. They make pay alternate between two buckets.
+   * The waits, in seconds, after which a job's pay can be claimed. Using them in turn makes the pay
+   * alternate between two of the contract's storage slots for pending pay (buckets).
    */
   private static final int[] BUCKETS_PASSED_S = {12, 17};
 
@@ -81,10 +79,13 @@ final class GasBench {
     this.jobs = new GasJobs(chain, contracts, committee);
   }
 
-  /** One chain's results. Storage slots are counted only on Anvil, as no fork changes them. */
+  /** One chain's gas and new storage slots, by operation. Slots are counted only on Anvil. */
   record Measured(Map<String, Long> gas, Map<String, Long> slots) {}
 
-  /** Runs the benchmark. {@code amsterdam} adds a run on Hardhat, with four oracles. */
+  /**
+   * Runs the benchmark. {@code amsterdam} adds a run under Ethereum's Amsterdam gas rules, on
+   * Hardhat with four oracles.
+   */
   static BenchReport run(Path folder, boolean amsterdam) {
     try (ExecutorService chains = Executors.newVirtualThreadPerTaskExecutor()) {
       var four =
@@ -160,7 +161,7 @@ final class GasBench {
     question();
   }
 
-  /** Measures the second question, since the first creates the router's balance and counters. */
+  /** Asks and answers a question twice. Only the second counts, as the first creates storage. */
   private void question() {
     AnswerCalls router = AnswerCalls.of(contracts).orElseThrow();
     Address asker = key("asker").address();

@@ -58,7 +58,6 @@ public final class GasChain {
   /** The hashes of the transactions whose new storage slots are being counted. */
   private @Nullable List<String> counted;
 
-  /** Connects to an Anvil node. */
   public GasChain(URI rpc, HttpClient http) {
     this(rpc, http, false);
   }
@@ -74,8 +73,9 @@ public final class GasChain {
   }
 
   /**
-   * Stops the chain's clock, so that only {@link #pass} advances it. The time decides which bucket
-   * a payment uses and thus its gas, which must not depend on when or how fast the benchmark runs.
+   * Stops the chain's clock, so that only {@link #pass} advances it. The block time decides in
+   * which storage slot a payment is recorded, and thus affects its gas. With a fixed clock, the
+   * figures do not depend on when or how fast the benchmark runs.
    */
   public GasChain stopClock() {
     setClock(CLOCK_S);
@@ -208,7 +208,6 @@ public final class GasChain {
     setClock(now() + seconds);
   }
 
-  /** Parses a hexadecimal JSON-RPC quantity. */
   public static long number(JsonNode hex) {
     return new BigInteger(hex.asString().substring(2), 16).longValueExact();
   }

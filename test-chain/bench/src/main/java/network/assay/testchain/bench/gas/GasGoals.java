@@ -8,10 +8,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import network.assay.testchain.bench.report.BenchReport;
 
-/**
- * The gas goals, and other projects' gas figures, which were measured on their own bytecode or
- * source.
- */
+/** The gas goals, and for comparison the measured gas figures of other projects' contracts. */
 final class GasGoals {
   private GasGoals() {}
 

@@ -87,7 +87,6 @@ final class GasJobs {
     return new JobCard(terms, order.consumer(), provider.account(), index, offer.price());
   }
 
-  /** Returns a new, unique transaction id. */
   String id() {
     return "gas " + counter++;
   }
@@ -115,7 +114,7 @@ final class GasJobs {
     return chain.send(key("matcher").address(), contracts.market().openBatch(id(), items, offer));
   }
 
-  /** Opens a job with its device's Accept, paid by one signature of a wallet. */
+  /** Opens and accepts a job in one transaction, paid by a signed EIP-3009 authorization. */
   long openAccepted(Rig provider, Offer offer, Secp256k1.PrivateKey consumer, List<Running> jobs) {
     Order order = order(consumer, 2);
     chain.send(
@@ -204,9 +203,7 @@ final class GasJobs {
     return sendOpen(provider, offer, consumer, order(consumer, oneAttempt ? 1 : 2));
   }
 
-  /**
-   * Opens a job in the usual case, in which neither the payer's nor the vault's balance is zero.
-   */
+  /** Opens a job. The consumer gets twice the price, as emptying a balance would refund gas. */
   long sendOpen(Rig provider, Offer offer, Secp256k1.PrivateKey consumer, Order order) {
     chain.send(
         provider.account(),
@@ -238,7 +235,10 @@ final class GasJobs {
     return settle(jobs, code, true);
   }
 
-  /** Sends a report. Without job cards, the contract accepts it but settles no job yet. */
+  /**
+   * Sends a report of verdicts. Without the jobs' records ({@code withCards} false), the contract
+   * accepts the report but does not settle the jobs yet.
+   */
   long settle(List<Running> jobs, VerdictCode code, boolean withCards) {
     List<Running> ordered =
         jobs.stream().sorted((a, b) -> Long.compareUnsigned(a.jobId(), b.jobId())).toList();

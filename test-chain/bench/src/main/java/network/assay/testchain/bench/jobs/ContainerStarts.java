@@ -49,7 +49,7 @@ final class ContainerStarts {
    */
   record Measured(List<Long> accepted, List<Long> begun) {}
 
-  /** A measurement on a network whose provider has the image of this digest. */
+  /** A measurement that receives a consumer client and the digest of the provider's image. */
   @FunctionalInterface
   interface Measurement<T> {
     T run(ConsumerClient consumer, String image) throws IOException;
@@ -138,7 +138,10 @@ final class ContainerStarts {
     return new Measured(accepted, begun);
   }
 
-  /** Accepts the result and waits for REPORTED. FINAL needs time, which an idle chain lacks. */
+  /**
+   * Waits for the result, accepts it, and waits until the job is REPORTED. It does not wait for
+   * FINAL, because an idle chain mines no blocks and so its time does not advance.
+   */
   static void finish(ConsumerClient consumer, String order) {
     long until = System.nanoTime() + RESULT_TIMEOUT.toNanos();
     while (!consumer.status(order).newest().hasResult()) {

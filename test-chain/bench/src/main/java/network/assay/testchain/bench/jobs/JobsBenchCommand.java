@@ -26,7 +26,6 @@ import picocli.CommandLine.Option;
     exitCodeList = {"0:The measurements finished.", "1:A measurement failed."})
 public final class JobsBenchCommand extends BenchmarkCommand {
 
-  /** The parts of the benchmark that can be run separately. */
   enum Part {
     TRANSITIONS,
     WARM,

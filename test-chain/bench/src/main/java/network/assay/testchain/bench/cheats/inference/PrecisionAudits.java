@@ -29,8 +29,8 @@ import network.assay.oracle.node.store.OpeningStore.Verdict;
 import network.assay.testchain.bench.cheats.chain.Keys;
 
 /**
- * Simulates what audits of less precise answers cost their provider. It uses the real classes
- * AuditSampling, PenaltyDraw and Failures, but derives the votes and runs no contract.
+ * Simulates what audits cost a provider that answers with lower precision than it offered. It uses
+ * the real AuditSampling, PenaltyDraw and Failures, but simulates the votes and the contract.
  */
 final class PrecisionAudits {
   private static final Verdict FAILED = new Verdict(AuditResult.FAILED, false, 1);
@@ -51,19 +51,18 @@ final class PrecisionAudits {
   enum Oracles {
     HONEST,
     /**
-     * f oracles audit nothing, send the cheapest failure first and use up the others' gas ration.
+     * The f faulty oracles audit nothing and report the cheapest kind of failure first. They also
+     * use up the honest oracles' daily limit of small failures sent to the chain.
      */
     COLLUDING,
-    /**
-     * More than f oracles run release 0.5.0, which only refunds. Its warnings are not simulated.
-     */
+    /** More than f oracles run release 0.5.0, which refunds without a penalty. */
     REFUNDING,
-    /** More than f judge by the band or collude, so no failure gets a quorum. */
+    /** More than f oracles fail to detect the lower precision or collude, so no audit fails. */
     BLIND
   }
 
   /**
-   * A run of answers that are sampled together.
+   * Consecutive answers of one conversation, which are sampled together.
    *
    * @param price the price of each answer, in token base units
    */
@@ -130,7 +129,10 @@ final class PrecisionAudits {
     return new Cost(refunds, penalties, sampled);
   }
 
-  /** Reuses a request with the wanted sampling result, as hashing every sale takes minutes. */
+  /**
+   * Creates an answer that is sampled or not, as requested. The request is reused, because
+   * searching for a new one for every sale would take minutes.
+   */
   private Claim answer(Run run, boolean sampled) {
     while (true) {
       Claim claim = respond(requests.computeIfAbsent(sampled, _ -> request(run)), run);
@@ -143,7 +145,7 @@ final class PrecisionAudits {
     }
   }
 
-  /** The failure that reaches the chain. */
+  /** Returns the failure that the oracles report on chain for this answer. */
   private AuditFailure agreed(Failures failures) {
     Claim claim = failures.claim();
     if (oracles == Oracles.REFUNDING || !PenaltyDraw.isDrawn(claim.id(), sampling.blockHash())) {
