@@ -43,7 +43,7 @@ import network.assay.contracts.protocol.payment.Voucher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The deployed contracts, read and written for one provider. */
+/** Implements {@link Chain} with calls to the deployed contracts, on behalf of one provider. */
 public final class ContractsChain implements Chain {
   private static final Logger LOG = LoggerFactory.getLogger(ContractsChain.class);
   private static final Duration TRANSACTION_TIMEOUT = Duration.ofMinutes(1);
@@ -53,10 +53,7 @@ public final class ContractsChain implements Chain {
   private final Address provider;
   private final ChainTransactions transactions;
 
-  /**
-   * The jobs known to be bound to our order and offer. A binding never changes, so it can be
-   * cached.
-   */
+  /** Caches the ids of jobs that matched our order and offer on chain. A match is permanent. */
   private final Set<Long> bound = ConcurrentHashMap.newKeySet();
 
   private final Optional<MeteredChain> metered;
@@ -128,7 +125,8 @@ public final class ContractsChain implements Chain {
   @Override
   public ChainFacts facts(Ticket ticket) throws PortException {
     ChainFacts facts = readFacts(ticket);
-    // A FRAUD verdict between two reads looks like a released lock, which would drop the evidence.
+    // Read again before the evidence is dropped. A FRAUD verdict that arrives between the two
+    // contract calls of one reading would look like released stake.
     boolean released = facts.state() == JobState.REFUNDED && facts.liableUntilS() == 0;
     return released ? readFacts(ticket) : facts;
   }
@@ -156,8 +154,8 @@ public final class ContractsChain implements Chain {
   }
 
   /**
-   * Whether the market's job matches our {@code JobCard}, and thus our provider and price. A match
-   * is cached, because a report changes what the market stores.
+   * Returns whether the job on chain has the terms that we expect, including provider and price. A
+   * match is cached, because a verdict changes what the market stores.
    */
   private boolean isBound(Ticket ticket) {
     long jobId = ticket.jobId();
@@ -308,7 +306,9 @@ public final class ContractsChain implements Chain {
             .isPresent());
   }
 
-  /** Claims the pay of all jobs at once, so a second caller finds nothing left. */
+  /**
+   * Claims the pay of all jobs in one transaction. A concurrent caller then has nothing to claim.
+   */
   @Override
   public synchronized void claim() throws PortException, InterruptedException {
     if (!read(() -> contracts.settlement().claimable(provider)).isZero()) {
@@ -340,7 +340,8 @@ public final class ContractsChain implements Chain {
   }
 
   /**
-   * An unanswered demand costs stake, so the usual verdict is found without a search of the logs.
+   * Finds the disputed verdict. It first tries the usual one, which pays for our result, because a
+   * log search can fail and an unanswered demand costs stake.
    */
   private JobOutcome disputedOutcome(Ticket ticket, WorkCommit commit) {
     Bytes32 result = PackedVerdict.resultHash(commit.ciphertextRoot(), commit.plaintextRoot());

@@ -35,13 +35,13 @@ final class MeteredChain {
   private final Address provider;
   private final ChainTransactions transactions;
 
-  /** When each job was first seen FINAL. The market does not record that time. */
+  /** The time at which each job was first seen as FINAL, which the market does not record. */
   private final Map<Long, Long> finalAtS = new ConcurrentHashMap<>();
 
-  /** Whether a job's last verdict is FRAUD, for as long as it can be appealed. */
+  /** Caches whether each job's last verdict is FRAUD, until the job is final. */
   private final Map<Long, Boolean> fraud = new ConcurrentHashMap<>();
 
-  /** The last reading of each running job, so that retries before its close need no RPC call. */
+  /** Caches each running job's state, so that retries of closing it need no RPC call. */
   private final Map<Long, RateFacts> running = new ConcurrentHashMap<>();
 
   MeteredChain(AssayContracts contracts, Address provider, ChainTransactions transactions) {
@@ -75,7 +75,7 @@ final class MeteredChain {
     });
   }
 
-  /** The market stores only a hash of the verdict, so its code is read once from the logs. */
+  /** Returns whether the verdict is FRAUD. It reads the logs, as the market stores only a hash. */
   private boolean isFraud(long jobId, JobState state) {
     if (state == JobState.REPORTED && !fraud.containsKey(jobId)) {
       try {
@@ -94,7 +94,7 @@ final class MeteredChain {
   /** Returns when the job's escrow runs out or its time limit is reached, whichever is first. */
   private static long endsAtS(Ticket ticket, RateFacts job) {
     if (ticket.spec().has(ContainerFeature.RENTAL)) {
-      return job.runUntil(); // A rental can be extended.
+      return job.runUntil(); // A rental has no fixed time limit.
     }
     long allowedS =
         ticket
@@ -152,7 +152,7 @@ final class MeteredChain {
     }
   }
 
-  /** Closes a job that can no longer be reported. */
+  /** Closes a job on chain, or throws if the deadline for its verdict has not yet passed. */
   void close(long jobId, JobCard card, long nowS) throws PortException, InterruptedException {
     long closesAtS = lastRead(jobId).closesAt();
     if (nowS <= closesAtS) {

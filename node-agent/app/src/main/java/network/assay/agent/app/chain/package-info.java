@@ -1,4 +1,4 @@
-/** The contracts, as the agent uses them. */
+/** The agent's calls to the contracts. */
 @NullMarked
 package network.assay.agent.app.chain;
 

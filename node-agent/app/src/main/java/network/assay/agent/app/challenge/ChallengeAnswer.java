@@ -31,7 +31,10 @@ import network.assay.contracts.protocol.challenge.ChallengeDraws;
 import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.challenge.ClassConfirmation;
 
-/** Answers one GPU challenge: derives the seed, computes, commits and opens the sample. */
+/**
+ * Answers one GPU challenge, a timed test of the device. It computes a result from the oracles'
+ * seed, commits to that result, and sends the parts that the oracles sample.
+ */
 public final class ChallengeAnswer implements AutoCloseable {
   /** The size of an upload chunk, below an oracle's message limit of 256 KiB. */
   private static final int CHUNK_BYTES = 192 * 1024;
@@ -117,7 +120,7 @@ public final class ChallengeAnswer implements AutoCloseable {
     return parts;
   }
 
-  /** Computes the opening once on the GPU, and streams it to all oracles. */
+  /** Computes the sampled values and their proofs once, and streams them to all oracles. */
   private List<Signed<ChallengeResult>> open(
       ChallengeProver prover,
       Bytes32 randomness,

@@ -32,7 +32,7 @@ public final class ChallengeLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChallengeLoop.class);
   private static final long PAUSE_MS = 1_000;
 
-  /** The most attempts to report a confirmation. After that it is stale and is dropped. */
+  /** The most attempts to send a passed challenge's results to the coordinator. */
   private static final int TELLS_MAX = 30;
 
   /** Receives the oracles' results when they confirm the device's class. */
@@ -80,7 +80,6 @@ public final class ChallengeLoop implements AutoCloseable {
         Thread.ofPlatform().daemon(true).name("assay-challenges").start(this::answerEach);
   }
 
-  /** Replaces the set of oracles that the loop listens to. */
   public synchronized void listenTo(Set<Address> oracles) {
     listeners.forEach((oracle, thread) -> {
       if (!oracles.contains(oracle)) {
@@ -102,7 +101,7 @@ public final class ChallengeLoop implements AutoCloseable {
     return standing;
   }
 
-  /** The last two challenges that confirmed the class, newest first. */
+  /** Returns proofs of the last two challenges that confirmed the device class, newest first. */
   public List<ConfirmationProof> confirmations() {
     return confirmations;
   }
@@ -190,7 +189,9 @@ public final class ChallengeLoop implements AutoCloseable {
     }
   }
 
-  /** Reports a confirmation to the coordinator, in its own thread so that no challenge waits. */
+  /**
+   * Sends a passed challenge's results to the coordinator, and retries until the next challenge.
+   */
   private void tell(ChallengeAnswer.Said said, long of) {
     for (int i = 0; i < TELLS_MAX && !closed && slot == of; i++) {
       try {

@@ -22,10 +22,10 @@ import org.slf4j.LoggerFactory;
 public final class AgentLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AgentLoop.class);
 
-  /** The requests that it takes to send a transaction: estimate, fees, nonce and broadcast. */
+  /** The number of RPC requests per transaction: gas estimate, fees, nonce and broadcast. */
   private static final int REQUESTS_TO_SEND = 4;
 
-  /** An outage of the endpoint must not make the agent give up work that has time left. */
+  /** Caps the estimated RPC delay, so that an outage does not fail jobs that still have time. */
   private static final long RPC_DELAY_MAX_S = 120;
 
   /**
@@ -98,7 +98,7 @@ public final class AgentLoop implements AutoCloseable {
   /**
    * Reads the chain once, resumes the journal's jobs and starts the periodic tasks.
    *
-   * @param offers one publisher for each pricing unit that is sold
+   * @param offers one publisher for each way of pricing: per job or per second
    * @throws PortException if the chain cannot be read, because deadlines need the chain's time
    */
   public void start(OfferPublisher... offers) throws PortException {
@@ -180,7 +180,7 @@ public final class AgentLoop implements AutoCloseable {
     });
   }
 
-  /** Tells the coordinator at once, so that it asks another device without a timeout. */
+  /** Tells the coordinator that the order is declined, so it can ask another device at once. */
   private void decline(Assignment assignment, String why) {
     LOG.info(
         "order of job {} not accepted before it is paid: {}", JobIds.text(assignment.jobId()), why);

@@ -20,7 +20,7 @@ import network.assay.contracts.protocol.OpenedRow;
 import network.assay.contracts.protocol.WorkCommit;
 import org.jspecify.annotations.Nullable;
 
-/** An embeddings job. Each passage is one unit in the journal, with its rows and its result. */
+/** An embeddings job. The journal stores each passage's token vectors and embedding as a unit. */
 final class BuiltInEmbeddingsWork implements JobWork {
   private final Ticket ticket;
   private final WorkloadRuntime runtime;
@@ -88,7 +88,7 @@ final class BuiltInEmbeddingsWork implements JobWork {
         work.resultPlaintext());
   }
 
-  /** Opens the union of all oracles' samples, so that every oracle gets the same opening. */
+  /** Returns the rows that any oracle sampled, with proofs. All oracles get the same bytes. */
   @Override
   public synchronized byte[] opening(WorkCommit commit, List<Bytes32> seeds) {
     if (!openedSeeds.equals(Set.copyOf(seeds))) {

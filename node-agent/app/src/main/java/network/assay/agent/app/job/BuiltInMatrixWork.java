@@ -40,8 +40,8 @@ import network.assay.contracts.protocol.work.MatrixOpening;
 import network.assay.contracts.protocol.work.MatrixRoots;
 
 /**
- * A matrix job. Each round is one unit in the journal, which stores the Merkle roots of its rows
- * and its part of the result. Sampled rows are recomputed when they are opened.
+ * A job that multiplies matrices in rounds. For each round, the journal stores its part of the
+ * result and the Merkle roots of its rows. Rows that oracles sample are recomputed.
  */
 final class BuiltInMatrixWork implements JobWork {
   /** The work may use 1/2 of the run window. The rest is reserved for evidence. */
@@ -202,7 +202,6 @@ final class BuiltInMatrixWork implements JobWork {
     return new MatrixOpening.Proved(roots.get(round), work.path(round));
   }
 
-  /** Recomputes the given rows of a finished round. */
   private SortedMap<Integer, int[]> again(MatrixInput input, int round, SortedSet<Integer> wanted) {
     TreeMap<Integer, int[]> rows = new TreeMap<>();
     try {

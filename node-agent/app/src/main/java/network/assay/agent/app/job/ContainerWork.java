@@ -51,8 +51,9 @@ import network.assay.contracts.protocol.internal.ContainerSetup;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a job's container and stores the outcome as unit 0 in the journal, with the evidence as its
- * rows and the plaintext as its result. A run that began before a restart is resumed.
+ * Runs a job's container and stores the outcome in the journal as unit 0. That unit's field {@code
+ * rows} holds the evidence, and {@code result} holds the unencrypted result. A run that began
+ * before a restart is resumed.
  */
 sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
   /** After this many sandbox failures the job is failed instead of retried. */
@@ -74,7 +75,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
   private volatile Optional<String> gpuFault = Optional.empty();
 
   /**
-   * What an attested job commits to. It is never read from the journal, which the host may edit.
+   * An attested job's evidence and result, kept in memory because the host can edit the journal.
    */
   private volatile @Nullable StoredUnit witnessed;
 
@@ -150,7 +151,10 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     }
   }
 
-  /** A broken GPU looks like any other failure of the command, so the driver decides. */
+  /**
+   * Checks whether the host caused a failure, and throws if a GPU fault entitles the consumer to a
+   * refund. It asks the driver, because the exit code does not reveal a broken GPU.
+   */
   private void checkHost(Availability host, ContainerOutcome outcome, Lent lent, LiveLog log)
       throws WorkRefusedException, InterruptedException {
     boolean failedWithGpu = !outcome.delivered() && !lent.cards().isEmpty();
@@ -167,7 +171,10 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     }
   }
 
-  /** A program could send its results through its log, and then provoke a fault for a refund. */
+  /**
+   * Returns whether a GPU fault refunds this job. A job that pays for failed runs is refunded only
+   * for a memory fault, since it could leak results through its log and then provoke other faults.
+   */
   boolean refundsGpuFault() {
     Availability host = containers.orElseThrow().availability();
     boolean isMemoryFault =
@@ -176,7 +183,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     return !JobIds.isMetered(ticket.jobId()) && (isMemoryFault || !job.paysForFailure());
   }
 
-  /** Returns the consumer's message about a failed GPU. It stays even if the fault is cleared. */
+  /** Returns a message for the consumer if a GPU of this job has failed, even if it recovered. */
   Optional<String> gpuFault() {
     if (gpuFault.isEmpty() && job.gpus() > 0 && containers.isPresent()) {
       Availability host = containers.get().availability();
@@ -189,8 +196,8 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
   }
 
   /**
-   * The consumer has read the log by now, so a job that is paid on delivery is paid for a failure
-   * too.
+   * Stores the outcome of a run, or throws to fail the job. A job that pays for failed runs stores
+   * a failure as its result, because the consumer has already read the log.
    */
   WorkOutcome finish(Sandbox sandbox, ContainerOutcome outcome, Lent lent, LiveLog log)
       throws WorkRefusedException, IOException {
@@ -229,7 +236,10 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     keep(sandbox, outcome.withoutOutputs(), lent);
   }
 
-  /** A job waits for GPUs that other jobs have, but is refunded if its GPUs were withdrawn. */
+  /**
+   * Allocates the job's GPUs. The call is retried while other jobs use them. If the provider has
+   * withdrawn too many GPUs, the job eventually fails and is refunded.
+   */
   private List<GpuPool.Card> cards(Containers here) throws PortException, WorkRefusedException {
     GpuPool offered = here.usableCards();
     try {
@@ -241,7 +251,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     }
   }
 
-  /** An attested job is checked again, since the journal or the settings may have changed. */
+  /** Reads the input. For an attested job, rechecks it in case the journal or settings changed. */
   private byte[] input() throws WorkRefusedException {
     byte[] input = journal.artifact(ticket.jobId(), Artifact.INPUT).orElseThrow();
     if (unattested.isPresent()) {
@@ -305,7 +315,6 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     return VolumeAccess.NONE;
   }
 
-  /** The container to run. */
   ContainerJob container() {
     return job;
   }
@@ -355,7 +364,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
             new RunOptions(job.features(), secrets, setup, volume(), !isRepeated(ticket.spec())));
   }
 
-  /** Whether other nodes, possibly of an older release, must reproduce the job's result. */
+  /** Returns whether other machines must reproduce the job's result. */
   static boolean isRepeated(JobSpec spec) {
     return spec.replicas().isPresent()
         || spec.container().orElseThrow().has(ContainerFeature.REPLAYED);
@@ -430,7 +439,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     return ticket.spec().replicas().isPresent();
   }
 
-  /** Describes the run as one unit, whose only row is the container's evidence. */
+  /** Returns the values for the WorkCommit. The container's evidence is the only Merkle leaf. */
   @Override
   public Made made() {
     StoredUnit unit = unit();
@@ -444,7 +453,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
         unit.result());
   }
 
-  /** Returns the container's evidence. A replica withholds it until its opening. */
+  /** Returns the container's evidence, or nothing for a replica, which must reveal it later. */
   @Override
   public byte[] section() {
     return isReplicated() ? new byte[0] : unit().rows();

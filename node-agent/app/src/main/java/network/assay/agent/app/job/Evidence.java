@@ -42,7 +42,7 @@ final class Evidence {
   private final BundleAssembler assembler;
   private byte @Nullable [] bundle;
 
-  /** Set only if this process encrypted the result itself. */
+  /** The WorkCommit, if this process encrypted the result itself. Otherwise null. */
   private volatile @Nullable WorkCommit ownCommit;
 
   Evidence(
@@ -137,7 +137,10 @@ final class Evidence {
     return EvidenceBundle.hash(bundle());
   }
 
-  /** The first opening for an oracle: its own sample, and the others if one opening holds them. */
+  /**
+   * Builds the first opening (sampled values with proofs) for an oracle. It covers that oracle's
+   * sample, and also the other oracles' samples if the workload can combine them.
+   */
   SampleOpening firstOpening(AgentJob job, Address oracle) {
     List<Bytes32> seeds = new ArrayList<>();
     job.reveals()
@@ -146,7 +149,7 @@ final class Evidence {
     return opening(seeds);
   }
 
-  /** A program's opening counts only at an oracle that has its files. */
+  /** Sends a program job's files to an oracle, which needs them to check the opening. */
   void sendFiles(Committee committee, Address oracle, SampleOpening opening) throws PortException {
     if (work instanceof ProgramWork program) {
       program.sendFiles(committee, oracle, commit().message(), opening.content());
@@ -159,7 +162,7 @@ final class Evidence {
         && (ticket.order().grade() != Grade.ACCEPTED.code() || isAccepted());
   }
 
-  /** Openings that together cover all of these seeds. */
+  /** Returns the openings (sampled values with proofs) for the samples that these seeds select. */
   List<SampleOpening> openings(List<Bytes32> seeds) {
     return work.opensOneSample() || seeds.isEmpty()
         ? seeds.stream().map(seed -> opening(List.of(seed))).toList()
@@ -173,7 +176,7 @@ final class Evidence {
     return new SampleOpening(signer.opening(opening), content);
   }
 
-  /** Stores the first certificate, which an appeal needs after the oracles stop acknowledging. */
+  /** Stores the oracles' acknowledgements once. An appeal needs them and cannot get new ones. */
   synchronized void keepCertificate(Collection<Signed<Ack>> acks) {
     if (journal.artifact(ticket.jobId(), Artifact.CERTIFICATE).isEmpty()) {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -185,7 +188,7 @@ final class Evidence {
     }
   }
 
-  /** The stored certificate, or no Acks if there is none. */
+  /** Returns the stored acknowledgements of the bundle, or an empty list. */
   List<Signed<Ack>> certificate() {
     byte[] bytes = journal.artifact(ticket.jobId(), Artifact.CERTIFICATE).orElse(new byte[0]);
     int words = Ack.TYPE.wordsLength();

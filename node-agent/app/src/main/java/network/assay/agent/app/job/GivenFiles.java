@@ -31,7 +31,7 @@ final class GivenFiles {
     return opened(job, open(ticket, keys, input));
   }
 
-  /** The plaintext of an input. */
+  /** Returns the input's plaintext, and decrypts it first if it is sealed. */
   static byte[] open(Ticket ticket, InputKeys keys, byte[] input) {
     ContainerJob job = ticket.spec().container().orElseThrow();
     InputSealing.Purpose purpose =
@@ -42,7 +42,7 @@ final class GivenFiles {
     return job.isSealed() ? keys.open(job.sealedTo(), purpose, input) : input;
   }
 
-  /** The files in the plaintext of a sealed input. */
+  /** Parses the files of a decrypted input. Errors reveal none of its content. */
   static FilePackage.Input opened(ContainerJob job, byte[] open) {
     try {
       FilePackage.Input files = FilePackage.readInput(open, job);
@@ -54,7 +54,6 @@ final class GivenFiles {
     }
   }
 
-  /** The secrets among the files, by name. */
   static Map<String, String> secrets(ContainerJob job, FilePackage.Input files) {
     return job.has(ContainerFeature.SECRETS) ? ContainerSecrets.of(files) : Map.of();
   }

@@ -42,7 +42,6 @@ public final class InputKeyRing implements InputKeys {
 
   private record Published(Signed<InputKey> key, Tee.Attestation evidence, long toldNs) {}
 
-  /** Creates an empty key ring. {@link #publish} creates the first key. */
   public InputKeyRing(DeviceSigner signer, Tee tee, Clock clock) {
     this.signer = signer;
     this.tee = tee;

@@ -43,10 +43,10 @@ import org.slf4j.LoggerFactory;
 public final class JobBook {
   private static final Logger LOG = LoggerFactory.getLogger(JobBook.class);
 
-  /** Bounds the promises, because each keeps its input in memory and costs RPC requests. */
+  /** The most jobs accepted before they are on chain. Each costs memory and RPC requests. */
   private static final int PROMISES_MAX = 64;
 
-  /** A block that was mined before the deadline may be seen after it. */
+  /** The extra wait after an order's deadline, because a block may be seen after it is mined. */
   private static final long PROMISE_SLACK_S = 60;
 
   private static final long SLOW_BLOCK_MS = 4_000;
@@ -99,7 +99,7 @@ public final class JobBook {
     this.now = now;
   }
 
-  /** Resumes every unfinished job from its journal entry, and loads the promises. */
+  /** Resumes the journal's unfinished jobs, and loads the jobs that were accepted in advance. */
   public void resume() {
     for (Journal.Entry entry : ports.journal().unfinished()) {
       Ticket ticket = ticket(entry.assignment());
@@ -114,8 +114,8 @@ public final class JobBook {
   }
 
   /**
-   * Rebuilds an admitted job's ticket. The check for support is skipped, because the job must be
-   * finished or failed in any case.
+   * Rebuilds an admitted job's ticket. It does not check whether the workload is still supported,
+   * because the job must be finished or failed in any case.
    */
   private Ticket ticket(Assignment assignment) {
     return switch (Admission.examine(assignment, self, spec -> true)) {
@@ -163,7 +163,7 @@ public final class JobBook {
     return Optional.empty();
   }
 
-  /** The consumer reads this, so unsupported work is refused with its cause. */
+  /** Describes a refusal for the consumer. For unsupported work, it adds the specific cause. */
   private String explain(Admission.Result refusal, Assignment assignment) {
     return refusal instanceof Admission.Refused(String reason, _, _)
             && reason.equals("UNSUPPORTED_WORK")
@@ -242,7 +242,7 @@ public final class JobBook {
     }
   }
 
-  /** Checks on chain whether a promised job was opened, as the coordinator may have crashed. */
+  /** Checks whether a job accepted in advance is on chain, in case the coordinator crashed. */
   private void look(Promise promise) {
     Ticket ticket = ticket(promise.assignment());
     try {
@@ -251,7 +251,7 @@ public final class JobBook {
       if (facts.bound() && (facts.state() == JobState.RUNNING || facts.liableUntilS() > 0)) {
         begin(promise, ticket);
       } else if (facts.state() != JobState.NONE || isPast(promise)) {
-        // It expired, or was opened without our Accept and arrives as a normal assignment.
+        // The order expired, or its job was opened without our Accept and is assigned normally.
         forget(promise);
       }
     } catch (PortException e) {
@@ -315,7 +315,7 @@ public final class JobBook {
     return ports.chain().waitingPauseS() > 0 && driver.onlyWaits();
   }
 
-  /** A job's facts change only with a block, so a slow chain is read once for each. */
+  /** Returns whether to poll the job's state now. A slow chain is polled about once per block. */
   private boolean isLookDue(JobDriver driver) {
     Moment last = lastLooks.get(driver.job().jobId());
     Moment current = now.get();
@@ -346,12 +346,12 @@ public final class JobBook {
     drivers.values().removeIf(JobDriver::isOver);
   }
 
-  /** The jobs whose evidence is still kept, as of the last look at the chain. */
+  /** Returns the jobs whose evidence is still stored, with their last known state on chain. */
   public List<KeptJob> kept() {
     return drivers.values().stream().flatMap(driver -> driver.kept().stream()).toList();
   }
 
-  /** Returns the number of jobs that use the machine or count in the fixed-price market. */
+  /** Returns the number of jobs that occupy the machine or count against an offer's job limit. */
   public long occupying() {
     return occupants().count();
   }

@@ -73,7 +73,7 @@ final class JobDriver {
     return trouble;
   }
 
-  /** Whether the job has ended uncontested, and has no transaction to send until a window ends. */
+  /** Returns whether the job has ended without a dispute, and only waits for a deadline to pass. */
   synchronized boolean onlyWaits() {
     return job.chain()
         .filter(facts ->

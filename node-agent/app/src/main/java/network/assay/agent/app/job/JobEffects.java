@@ -89,7 +89,8 @@ final class JobEffects {
       case Effect.EndRun _ -> {
         work.end();
         if (ticket.spec().has(ContainerFeature.RENTAL)) {
-          vouchers.redeem(0); // The last snapshot may outlast the market's deadline.
+          // Redeem now, because saving the rental's volume may take until after the job closes.
+          vouchers.redeem(0);
         }
         yield Optional.empty();
       }
@@ -169,7 +170,7 @@ final class JobEffects {
     return new KeptJob(job, evidence);
   }
 
-  /** Each demand has its own deadline, so one that fails must not hold up the others. */
+  /** Answers the on-chain requests for matrix entries. One failure does not block the others. */
   private void answerDemands() throws PortException, InterruptedException {
     PortException failure = null;
     for (Chain.Demand demand : ports.chain().demands(ticket)) {
@@ -261,13 +262,13 @@ final class JobEffects {
     if (!rental.hasEnded() && rental.awaitRoom()) {
       WorkOutcome _ = worker.work(ticket, work, batch -> sendLive(job, batch));
     }
-    // The last snapshot takes no slot of the worker, so the next job can start meanwhile.
+    // Save the volume outside the worker's job limit, so that the next job can start.
     job.chain().ifPresent(facts -> vouchers.collectLast(facts.provider()));
     executor.execute(this::stopWhileSaving);
     return rental.save(vouchers.paidTime());
   }
 
-  /** If this fails, the job is stopped after its last snapshot. */
+  /** Stops a rental's job on chain while its volume is saved. On failure it is stopped later. */
   private void stopWhileSaving() {
     try {
       ports.chain().stopIfOpenFor(ticket, LastSnapshot.ATTEMPT_MAX.toSeconds());
@@ -334,7 +335,7 @@ final class JobEffects {
     ports.oracles().opening(committee(job), oracle, opening.signed(), opening.content());
   }
 
-  /** Fetches the Acceptance that is the opening at grade ACCEPTED, one caller at a time. */
+  /** Fetches and stores the consumer's Acceptance, which oracles require at grade ACCEPTED. */
   private synchronized void awaitAcceptance() throws PortException {
     if (!evidence.isAccepted()) {
       evidence.accepted(
@@ -346,7 +347,7 @@ final class JobEffects {
     }
   }
 
-  /** Ignores a failed stop, so that a broken sandbox does not delay the consumer's refund. */
+  /** Stops the work, and only logs a failure so that a broken sandbox cannot delay the refund. */
   private void stopIfPossible() {
     try {
       work.stop();
@@ -356,7 +357,7 @@ final class JobEffects {
   }
 
   private void deliver(AgentJob job) throws PortException {
-    // Otherwise a consumer could order nondeterministic work and get the result for free.
+    // Withhold an unpaid result, or a consumer could get nondeterministic work for free.
     if (ticket.spec().isDeliveredOncePaid() && !ports.chain().isPaid(ticket)) {
       return;
     }

@@ -56,7 +56,7 @@ interface JobWork {
    *
    * @param plaintext the result before it is sealed
    */
-  @SuppressWarnings("ArrayRecordComponent") // sealed at once, never compared
+  @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
   record Made(
       Bytes32 seed,
       int units,
@@ -66,15 +66,18 @@ interface JobWork {
       Bytes32 plaintextRoot,
       byte[] plaintext) {}
 
-  /** Returns section 13 of the bundle, or no bytes if the workload has none. */
+  /** Returns the workload's own evidence, which is section 13 of the bundle. It may be empty. */
   default byte[] section() {
     return new byte[0];
   }
 
-  /** An opening of the first seed's sample, and of the others' unless {@link #opensOneSample}. */
+  /**
+   * Returns the sampled values and their proofs for all seeds. If {@link #opensOneSample} is true,
+   * it uses only the first seed.
+   */
   byte[] opening(WorkCommit commit, List<Bytes32> seeds);
 
-  /** Whether each seed needs an opening of its own. */
+  /** Returns whether {@link #opening} handles only one seed per call. */
   default boolean opensOneSample() {
     return false;
   }
@@ -87,7 +90,7 @@ interface JobWork {
     throw new PortException("only matrix work has entries that can be demanded");
   }
 
-  /** Uploads the result's large files. They go first, so that its references always resolve. */
+  /** Uploads the large output files. Call it before delivering the result that refers to them. */
   default void deliver() throws PortException {}
 
   /** Stops any part of the work that is still running. */

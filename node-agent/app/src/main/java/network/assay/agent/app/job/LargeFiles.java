@@ -47,8 +47,8 @@ final class LargeFiles {
   }
 
   /**
-   * Picks a key for each output that is too large for the result, and computes its sealed root.
-   * Only these references are stored, because the file and the key reproduce the ciphertext.
+   * Picks an encryption key for each output that is too large for the result, and computes the
+   * ciphertext's content root. The ciphertext is not stored, as the file and key reproduce it.
    */
   SortedMap<String, StoredFile> references(ContainerEvidence evidence, Sandbox sandbox, RunId run)
       throws IOException {

@@ -32,13 +32,15 @@ final class LiveLog implements AutoCloseable {
   private static final int ATTEMPTS_AFTER_END = 300;
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
 
-  /** The end of a rotating log can be thousands of lines behind. */
+  /** How long closing waits for a rotating log, which can have thousands of unsent lines. */
   private static final Duration BACKLOG_TIMEOUT = Duration.ofSeconds(6);
 
   private static final String TOO_FAST =
       "assay: Lines are missing here. The log was too fast to send.";
 
-  /** Once sealed, this many characters of three bytes each fit {@link LogLine#CHARS_MAX}. */
+  /**
+   * The longest line that fits {@link LogLine#CHARS_MAX} after encryption, at 3 bytes a character.
+   */
   private static final int SEALED_CHARS_MAX = 1_000;
 
   private final long jobId;
@@ -67,7 +69,7 @@ final class LiveLog implements AutoCloseable {
     this.teller = Thread.ofVirtual().name("agent-log-" + JobIds.text(jobId)).start(this::tell);
   }
 
-  /** From now on the oldest unsent lines are dropped at the limit, instead of the newest. */
+  /** Makes the log rotate: at the line limit it drops the oldest unsent lines, not the newest. */
   void rotate() {
     rotates = true;
   }
@@ -99,7 +101,7 @@ final class LiveLog implements AutoCloseable {
     }
   }
 
-  /** Only lines that are sent are sealed, so a flood costs little. */
+  /** Encrypts a line if required. This happens on sending, so that dropped lines cost no CPU. */
   private LogLine sealed(LogLine line) {
     return seal.filter(_ -> !line.kind().equals("metric"))
         .map(sealing ->

@@ -32,7 +32,7 @@ final class LogTail implements AutoCloseable {
   private static final int PARTS_PER_LOOK = 2;
   private static final long REDRAW_NS = 5_000_000_000L;
 
-  /** The log's size is bounded, so only a sandbox that hangs can take this long. */
+  /** The timeout of the final read. The log's size is bounded, so only a hung sandbox hits it. */
   private static final Duration LAST_READ_MAX = Duration.ofMinutes(2);
 
   private final Sandbox sandbox;
@@ -88,7 +88,7 @@ final class LogTail implements AutoCloseable {
         readWhole();
       }
     } catch (IOException e) {
-      // The log is missing or truncated. The evidence has the root of what was kept.
+      // The log is missing or truncated. The evidence still has the stored log's hash.
       LOG.debug("log of {}: {}", run, e.getMessage());
     }
   }
@@ -151,7 +151,7 @@ final class LogTail implements AutoCloseable {
 
   private void endLine() {
     String text = line.toString(StandardCharsets.UTF_8);
-    // In a rotating log the offset is the only number that survives a restart.
+    // Number a rotating log's lines by byte offset, since a count is lost on a restart.
     long seq = rotates ? read : lines++;
     log.say(seq, hasMetrics && !ProgramJob.figures(text).isEmpty() ? "metric" : "stdout", text);
     line.reset();

@@ -25,14 +25,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a signed offer published at the coordinator. Each pricing unit has its own publisher. */
+/**
+ * Keeps a signed offer published at the coordinator. Per-job and per-second offers each have their
+ * own publisher. A round is one call of {@link #renew}.
+ */
 public final class OfferPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(OfferPublisher.class);
 
   /** A valid offer is republished at this interval, in case the coordinator has restarted. */
   private static final long REPUBLISH_MS = 15_000;
 
-  /** How many more concurrent jobs an offer must allow than its terms say. */
+  /** Supplies the number of concurrent jobs to offer in addition to the configured limit. */
   @FunctionalInterface
   public interface Headroom {
     int get() throws PortException;
@@ -62,11 +65,11 @@ public final class OfferPublisher {
   private List<Bytes32> listed = List.of();
 
   /**
-   * Creates a publisher that has no offer yet.
+   * Creates a publisher. Its suppliers are polled each time that the offer is renewed.
    *
-   * @param models polled before each round, because the governor may revoke a program
-   * @param hardware polled before each round, because a GPU or a feature may be withdrawn
-   * @param draining polled before each round; the offer is withdrawn while it returns true
+   * @param models the offered models and programs, which governance may revoke
+   * @param hardware the offered hardware, from which a GPU or a feature may be withdrawn
+   * @param draining the offer is withdrawn while it returns true
    */
   public OfferPublisher(
       OfferTerms terms,
@@ -89,25 +92,25 @@ public final class OfferPublisher {
     this.draining = draining;
   }
 
-  /** Call before the first round. The offer is replaced whenever the headroom changes. */
+  /** Sets the source of extra concurrent jobs to offer. Call it before {@link #renew}. */
   public OfferPublisher withHeadroom(Headroom extra) {
     headroom = extra;
     return this;
   }
 
-  /** Call before the first round. The longest duration then follows the free stake. */
+  /** Limits the offered duration to what the free stake covers. Call it before {@link #renew}. */
   public OfferPublisher withReserve(Optional<StakeReserve> kept) {
     reserve = kept;
     return this;
   }
 
-  /** Call before the first round. The offer is replaced whenever the price changes. */
+  /** Sets the source of the offer's current price. Call it before {@link #renew}. */
   public OfferPublisher withPrice(Supplier<BigInteger> current) {
     price = current;
     return this;
   }
 
-  /** Sets a function that adjusts the offer's resource limits. Call before the first round. */
+  /** Sets a function that adjusts the offer's resource limits. Call it before {@link #renew}. */
   public OfferPublisher withLimits(UnaryOperator<Resources> change) {
     limits = change;
     return this;
@@ -129,13 +132,13 @@ public final class OfferPublisher {
     return reserve.isPresent() ? reserve.get().offeredS() : terms.durationMaxS();
   }
 
-  /** Call before the first round. ATTESTED is left out while this TEE has an obstacle. */
+  /** Offers ATTESTED only while oracles would accept this TEE. Call it before {@link #renew}. */
   public OfferPublisher withTee(Tee attesting) {
     tee = attesting;
     return this;
   }
 
-  /** Lists these capabilities while the oracles accept the TEE. Call before the first round. */
+  /** Lists these capabilities while the oracles accept the TEE. Call it before {@link #renew}. */
   public OfferPublisher withAttestedContainers(Supplier<List<Bytes32>> capabilities) {
     attestedContainers = capabilities;
     return this;
@@ -151,7 +154,7 @@ public final class OfferPublisher {
     return tee.obstacle().isEmpty() ? terms.grades() : terms.grades() & ~Grade.ATTESTED.bit();
   }
 
-  /** Makes the next round republish the offer, for example after a coordinator outage. */
+  /** Makes {@link #renew} republish the offer, for example after a coordinator outage. */
   public void tellAgain() {
     forgotten = true;
   }
@@ -177,12 +180,12 @@ public final class OfferPublisher {
     return Optional.ofNullable(standing).filter(offer -> offer.message().expiry() > chainTimeS);
   }
 
-  /** Returns why the last round failed, or an empty string if it succeeded. */
+  /** Returns why the last {@link #renew} failed, or an empty string if it succeeded. */
   public String trouble() {
     return trouble;
   }
 
-  /** Withdraws the offer by publishing one for zero jobs, whose nonce prevents a replay. */
+  /** Withdraws the offer by publishing a newer offer that allows zero concurrent jobs. */
   private boolean withdraw(long chainTimeS) throws PortException {
     if (withdrawn && !forgotten) {
       return false;
@@ -259,7 +262,9 @@ public final class OfferPublisher {
         chainTimeS + terms.ttlS());
   }
 
-  /** Keeps the coordinator from matching orders that the agent would decline on this chain. */
+  /**
+   * Returns the shortest duration to offer. It excludes orders too short for this chain's blocks.
+   */
   private long durationMinS() {
     long safeS = terms.unit() == Offer.FIXED ? Policy.runWindowMinS(chain.pace()) : 0;
     return Math.clamp(safeS, terms.durationMinS(), terms.durationMaxS());

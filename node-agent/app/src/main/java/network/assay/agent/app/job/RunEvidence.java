@@ -16,15 +16,14 @@ import network.assay.contracts.protocol.ContainerJob;
 final class RunEvidence {
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  /**
-   * For a program that exited with 0 but broke a rule. Docker uses this code for its own errors.
-   */
+  /** The exit code for a run that broke a rule of the job. Docker uses 125 for its own errors. */
   private static final int RULE_BROKEN = 125;
 
   private RunEvidence() {}
 
   /**
-   * Builds the evidence. A replica's salt is new in each call, so only the journaled copy counts.
+   * Builds the evidence. Each call picks a new salt for a replica, so store the result and reuse
+   * it.
    *
    * @param cards the job's GPUs; if a cluster assigned others, the evidence names those
    */

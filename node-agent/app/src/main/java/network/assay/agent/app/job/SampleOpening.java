@@ -3,6 +3,6 @@ package network.assay.agent.app.job;
 import network.assay.agent.execute.Signed;
 import network.assay.contracts.protocol.Opening;
 
-/** An opening's content, and the device's signature over its hash. */
-@SuppressWarnings("ArrayRecordComponent") // sent, never compared
+/** The sampled values and proofs for an oracle, and the device's signature over their hash. */
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
 public record SampleOpening(Signed<Opening> signed, byte[] content) {}

@@ -64,7 +64,7 @@ final class Worker {
     }
   }
 
-  /** Returns the cipher for a sealed log's lines, because the coordinator makes logs public. */
+  /** Returns a function that encrypts log lines for the consumer, if the job's log is private. */
   private static Optional<UnaryOperator<String>> seal(Ticket ticket) {
     Order order = ticket.order();
     return ticket.spec().hasSealedLog()

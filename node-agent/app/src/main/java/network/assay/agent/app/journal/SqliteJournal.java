@@ -40,9 +40,9 @@ public final class SqliteJournal implements Journal {
   private final Consumer<String> onClosed;
 
   /**
-   * Creates the tables that are missing.
+   * Opens the journal and creates any missing tables.
    *
-   * @param onClosed is given the note of each job that closes
+   * @param onClosed receives the reason or outcome of each job that closes
    */
   public SqliteJournal(SqliteStore store, Consumer<String> onClosed) {
     this.db = new JdbcStore(store);

@@ -1,6 +1,6 @@
 package network.assay.agent.app.link;
 
-/** Where a server listens. */
+/** A server's host and port. */
 public record Endpoint(String host, int port) {
   public Endpoint {
     if (host.isBlank() || port < 1 || port > 65_535) {
@@ -10,7 +10,6 @@ public record Endpoint(String host, int port) {
     }
   }
 
-  /** Reads {@code host:port}. */
   public static Endpoint parse(String text) {
     int colon = text.lastIndexOf(':');
     if (colon < 1 || !text.substring(colon + 1).matches("[0-9]{1,5}")) {
