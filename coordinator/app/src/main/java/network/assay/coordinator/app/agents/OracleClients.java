@@ -67,7 +67,7 @@ public final class OracleClients implements AutoCloseable {
     configured = List.copyOf(entries);
   }
 
-  /** Updates the channels, keeping those whose address and pin are unchanged. */
+  /** Updates the channels, keeping those whose address and TLS pin (key hash) are unchanged. */
   private void connect(List<OracleEntry> entries) {
     List<OracleTarget> targets = directory.targets(entries);
     retired = directory.retired();
@@ -79,7 +79,7 @@ public final class OracleClients implements AutoCloseable {
       try {
         now.put(target, open == null ? open(target) : open);
       } catch (IllegalArgumentException e) {
-        // That oracle shows as down, and must not keep the others from being asked.
+        // Skip this oracle, so that the others are still queried. It is reported as down.
         LOG.debug("{} is not a usable address: {}", target.target(), e.getMessage());
       }
     }
@@ -194,7 +194,7 @@ public final class OracleClients implements AutoCloseable {
                 .formatted(found, want));
   }
 
-  /** Reloads the oracles' pins, because a rotation can change or add one. */
+  /** Reloads the hashes of the oracles' TLS keys, which a new committee can change. */
   private synchronized void reconnect() {
     try {
       connect(configured);
@@ -233,7 +233,10 @@ public final class OracleClients implements AutoCloseable {
     return membersUp;
   }
 
-  /** Returns DEGRADED if the network description is unreadable, or an override is stale. */
+  /**
+   * Returns DEGRADED if the network description is unreadable, or if a locally configured oracle
+   * address is out of date.
+   */
   public HealthReading addressHealth() {
     return addressHealth;
   }

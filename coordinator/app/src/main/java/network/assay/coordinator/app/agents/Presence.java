@@ -67,8 +67,8 @@ public final class Presence {
   }
 
   /**
-   * Adds a note to each of the device's jobs, unless it repeats the last one. The stored timeline
-   * decides this, because another coordinator or an earlier process may have written that note.
+   * Notes the connection change in the timeline of each of the device's jobs, unless it is already
+   * noted. This is checked in the database, as another process may have written the note.
    */
   private void tell(Address device, String phase, String text) {
     Note note = new Note(clockMs.getAsLong(), "coordinator", phase, text);

@@ -9,7 +9,7 @@ import network.assay.contracts.wire.Accepted;
 import network.assay.contracts.wire.ResultChunk;
 import org.jspecify.annotations.Nullable;
 
-/** Receives a result in chunks. The first holds the commitment, which limits the size. */
+/** Receives a result in chunks. The first chunk has the signed commitment with the total size. */
 final class ResultReceiver implements StreamObserver<ResultChunk> {
   private final AgentAuthenticator authenticator;
   private final StreamObserver<Accepted> reply;

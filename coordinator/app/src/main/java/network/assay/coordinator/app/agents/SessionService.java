@@ -73,7 +73,7 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
     this.exchange = new SessionExchange(database, notifier);
   }
 
-  /** Registers the triggers for {@link #shareDevices} and {@link #serveForwarded}. */
+  /** Registers callbacks that schedule {@link #shareDevices} and {@link #serveForwarded}. */
   public void listen(Runnable share, Runnable serve) {
     onStreamsChanged = share;
     notifier.on(DEVICES, _ -> share.run());
@@ -99,7 +99,7 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
     return streams.values().stream().flatMap(stream -> stream.seller.stream()).toList();
   }
 
-  /** Returns all replicas' devices. If one is listed twice after a move, the later entry wins. */
+  /** Returns the devices of all replicas. For a device listed twice, a local connection wins. */
   private Map<Address, SessionSeller> sellers() {
     Map<Address, SessionSeller> all = new HashMap<>();
     elsewhere.forEach(seller -> all.put(seller.device(), seller));
@@ -121,7 +121,9 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
     }
   }
 
-  /** Waits for running forwarded requests. New ones wait until their device reconnects. */
+  /**
+   * Stops taking requests from other replicas, and waits briefly for the running ones to finish.
+   */
   public synchronized void finishForwarded() {
     stopping = true;
     CompletableFuture.allOf(forwarded.toArray(CompletableFuture<?>[]::new))
@@ -135,7 +137,10 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
     return new Stream(asks);
   }
 
-  /** Breaks ties by address, because one replica may quote a session and another open it. */
+  /**
+   * Returns the cheapest offer for the model. Ties are broken by device address, so that the
+   * replica that opens a session picks the same device as the replica that quoted it.
+   */
   @Override
   public Optional<Standing> cheapest(Bytes32 model) {
     return sellers().values().stream()

@@ -78,7 +78,8 @@ public class AcceptanceController {
     }
     database.run(tx -> {
       Jobs.lock(tx, jobId);
-      // A job with vouchers has already ended, so this pays only for its last seconds.
+      // Reject jobs whose billing the consumer has ended. Jobs paid by vouchers are exempt, because
+      // their acceptance pays only for the last seconds.
       if (Billing.isAbandoned(tx, job)) {
         throw RefusedException.conflict(
             "ENDED_BY_WALLET", "The wallet has stopped this job, so its result is not paid for.");

@@ -56,9 +56,6 @@ public class BooksController {
   private final Database database;
   private final String token;
 
-  /**
-   * @param token the name of the payment token
-   */
   public BooksController(Database database, String token) {
     this.database = database;
     this.token = token;
@@ -137,7 +134,7 @@ public class BooksController {
           workload.equals("container") && JobSpec.parse(spec).has(ContainerFeature.RENTAL);
       return ((rents ? "rental" : workload) + " " + with).strip();
     } catch (JacksonException | ProtocolException e) {
-      return ""; // The specification has an older format.
+      return ""; // The specification cannot be parsed, for example because its format is older.
     }
   }
 }

@@ -22,7 +22,7 @@ public record ByteRange(long from, long to) {
   }
 
   /**
-   * Parses a Range header. Returns empty unless it is one byte range, as the RFC allows.
+   * Parses a Range header. Returns empty unless the header is a single valid byte range.
    *
    * @throws Unsatisfiable if the range contains none of the {@code total} bytes
    */
@@ -51,7 +51,6 @@ public record ByteRange(long from, long to) {
     return Optional.of(new ByteRange(from, to));
   }
 
-  /** Thrown when the range contains no byte of the content. */
   public static final class Unsatisfiable extends Exception {
     private static final long serialVersionUID = 1L;
   }

@@ -42,7 +42,6 @@ final class Csv {
     return text.matches("(?s).*[\",\r\n].*") ? '"' + text.replace("\"", "\"\"") + '"' : text;
   }
 
-  /** Returns the table as an HTTP download with the given file name. */
   ResponseEntity<byte[]> answer(String name) {
     return answer(name, ResponseEntity.ok());
   }

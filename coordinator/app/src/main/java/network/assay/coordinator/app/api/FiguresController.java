@@ -31,7 +31,7 @@ import org.springframework.web.util.UriComponentsBuilder;
 
 /**
  * {@code /v1/network/…}: the network's sales statistics and the settled jobs behind them, as JSON
- * and CSV. Every request may limit the chain time with {@code fromS} and {@code toS}.
+ * and CSV. The parameters {@code fromS} and {@code toS} select a period of chain time.
  */
 @RestController
 public class FiguresController {
@@ -150,7 +150,6 @@ public class FiguresController {
     return csv.answer("assay-nodes.csv");
   }
 
-  /** Like {@link #jobs}, but as CSV. The {@code Link} header points to the next page. */
   @Operation(summary = "The jobs as CSV")
   @Csv.Response
   @GetMapping("/v1/network/jobs.csv")
@@ -195,7 +194,7 @@ public class FiguresController {
     return csv.answer("assay-jobs.csv", response);
   }
 
-  /** The next page keeps the filters of this one. */
+  /** Builds the Link header for the next page, keeping the current query's filters. */
   static String nextLink(@Nullable String query, String after) {
     String next =
         UriComponentsBuilder.newInstance().query(query).replaceQueryParam("after", after).build().toString();

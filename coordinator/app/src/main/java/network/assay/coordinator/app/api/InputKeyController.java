@@ -40,7 +40,7 @@ import org.springframework.web.bind.annotation.RestController;
 public class InputKeyController {
   private static final int BODY_BYTES_MAX = 64 * 1024;
 
-  /** The most devices that a consumer may exclude in one request. */
+  /** The documented limit on the devices that a consumer may exclude in one request. */
   private static final int AVOIDED_MAX = 16;
 
   private final QuoteService quotes;

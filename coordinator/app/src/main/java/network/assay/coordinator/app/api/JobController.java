@@ -72,7 +72,7 @@ public class JobController {
 
   private static final int LIST_MAX = 100;
 
-  /** The most orders processed at once. Each makes about ten RPC calls to the chain. */
+  /** The most orders processed at once, because each makes several RPC calls to the chain. */
   private static final int AT_ONCE_MAX = 64;
 
   private static final int SMALL_BODY_BYTES_MAX = 4 * 1024 + 2 * AccountSignature.BYTES_MAX;
@@ -269,7 +269,7 @@ public class JobController {
     return ResponseEntity.ok().contentType(MediaType.APPLICATION_JSON).body(json);
   }
 
-  /** Stops an order on a plain wallet signature of its consumer; see {@link StopService}. */
+  /** Stops an order if its consumer has signed the request; see {@link StopService}. */
   @Operation(summary = "Starts nothing more for the order, and can end its billing")
   @PostMapping("/v1/jobs/{id}/stop")
   Stopped stop(
@@ -309,7 +309,10 @@ public class JobController {
     return new ToppedUp(new JobId(job.jobId()), asked.funded().add(asked.amount()));
   }
 
-  /** Resolves a job id to itself, and an order hash to its reported or else newest attempt. */
+  /**
+   * Resolves a job id or an order hash to a job id. For an order hash, it picks the first attempt
+   * that has a verdict, or otherwise the newest attempt.
+   */
   private long attemptOf(String id) {
     if (!id.startsWith("0x")) {
       var _ = queries.find(id);

@@ -135,7 +135,6 @@ public final class JobQueryService {
     return State.valueOf(attempt.state().name());
   }
 
-  /** Summarises an order for a list of jobs. */
   JobSummary line(Job job) {
     Attempt attempt = database.transaction(tx -> Jobs.attempt(tx, job.jobId())).orElseThrow();
     long nowS = chain.nowS();
@@ -213,10 +212,9 @@ public final class JobQueryService {
     return attempt.verdictCode() == 0 ? "" : VerdictCode.of(attempt.verdictCode()).name();
   }
 
-  /** Returns the full details of an order and all its attempts. */
   public JobResponse full(Job job) {
     long nowS = chain.nowS();
-    // Read the state and the attempts in one query, as the job may change between two.
+    // Derive the state and the attempts from one query, so that they are consistent.
     List<Attempt> all = database.transaction(tx -> Jobs.attempts(tx, job.orderHash()));
     Attempt newest = all.getLast();
     List<AttemptResponse> attempts = all.stream().map(each -> attempt(job, each, nowS)).toList();
@@ -309,7 +307,7 @@ public final class JobQueryService {
             + state(attempt, chain.nowS());
   }
 
-  /** Returns the progress figures that a program's job wrote to its log. */
+  /** Returns the progress metrics that a verified container program wrote to the job's log. */
   public List<Map<String, Double>> figures(long jobId) {
     return database.transaction(tx -> JobLogs.from(tx, jobId, 0, 2 * ProgramJob.UNITS_MAX)).stream()
         .map(line -> ProgramJob.figures(line.text()))

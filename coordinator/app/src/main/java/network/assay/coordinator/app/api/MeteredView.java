@@ -7,7 +7,7 @@ import network.assay.coordinator.app.api.model.JobResponse.Metered;
 import network.assay.coordinator.app.store.ChainEvents.Dated;
 import network.assay.coordinator.app.store.JobEvent;
 
-/** Computes from a per-second job's events what it has cost and how long its funds last. */
+/** Computes a per-second job's cost so far and the end of its funded time from its events. */
 final class MeteredView {
   private BigInteger price = BigInteger.ZERO;
   private BigInteger funded = BigInteger.ZERO;
@@ -32,7 +32,10 @@ final class MeteredView {
         billing && !(view.stopping && nowS > view.runUntilS));
   }
 
-  /** Computes the cost from vouchers, for a rental or a job whose billing was ended. */
+  /**
+   * Computes the cost from the consumer's signed vouchers instead of the elapsed time. This applies
+   * to rentals, and to jobs whose billing the consumer has ended.
+   */
   static Metered ofVouchers(
       List<Dated> events, BigInteger released, boolean interruptible, boolean billing) {
     MeteredView view = new MeteredView();

@@ -59,7 +59,7 @@ public class NetworkController {
     return ResponseEntity.status(view.level().equals("DOWN") ? 503 : 200).body(view);
   }
 
-  /** Describes the network. Consumers should trust their own address book over this response. */
+  /** Describes the network. Consumers should prefer the contract addresses in their own files. */
   @Operation(summary = "Contracts, fee and standing offers")
   @GetMapping("/v1/network")
   NetworkResponse network() {

@@ -123,7 +123,10 @@ public class ObjectController {
     return answer(claim);
   }
 
-  /** Verifies the upload grant. Its signer must hold tokens, so that quotas are not free. */
+  /**
+   * Verifies the consumer's signed upload permission. The signer must hold payment tokens, so that
+   * nobody can get more storage quota for free by creating new accounts.
+   */
   private Claim claim(String root, String bytes, String until, Optional<String> by) {
     UploadGrant grant =
         new UploadGrant(

@@ -92,7 +92,7 @@ public class ProblemHandler {
       case ProtocolException e ->
           new RequestRefused(400, e.reason(), "", String.valueOf(e.getMessage()));
       case CancellationException _ -> RequestRefused.invalid("", "The client has disconnected.");
-      // The cause can contain the endpoint's address, which may have an API key.
+      // Hide the cause, because it can contain the RPC URL with an API key.
       case ChainUnavailable _ ->
           new RequestRefused(
               503, "CHAIN_UNAVAILABLE", "", "The chain is not responding. Try again shortly.");
@@ -103,7 +103,7 @@ public class ProblemHandler {
   /** Logs an unexpected failure, and returns what the client may see of it. */
   public static RequestRefused internal(Exception e) {
     if (e instanceof StoreException || e instanceof DataAccessException) {
-      LOG.warn("a request failed: {}", e.getMessage()); // The health check tracks the outage.
+      LOG.warn("a request failed: {}", e.getMessage()); // No stack trace is needed for an outage.
       return new RequestRefused(503, "DATABASE_UNAVAILABLE", "", "the database is not responding");
     }
     LOG.error("a request failed", e);
