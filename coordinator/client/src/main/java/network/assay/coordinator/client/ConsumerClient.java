@@ -35,11 +35,11 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * The consumer's entry point for quoting, ordering and following jobs. Contract addresses come from
- * the consumer's own address book, never from the coordinator. A wrong address would only
+ * the consumer's own deployment file, never from the coordinator. A wrong address would only
  * invalidate the signature, and a signed payment can only enter the escrow of its Order.
  */
 public final class ConsumerClient implements AutoCloseable {
-  /** The coordinator reads and hashes a whole model file before it responds. */
+  /** Publishing is slow, because the coordinator hashes the whole model file before it responds. */
   private static final Duration PUBLISH_TIMEOUT = Duration.ofMinutes(15);
 
   private final CoordinatorApi api;
@@ -105,9 +105,10 @@ public final class ConsumerClient implements AutoCloseable {
   /**
    * A price and the unsigned Order that would buy the job at that price.
    *
-   * @param resultSecret the result key to which a sealed input is bound; otherwise empty
-   * @param asked the request before its input was sealed to a device
-   * @param owner the provider that the coordinator reports; zero if providers are drawn
+   * @param resultSecret the private result key, if the input is sealed (encrypted to one device),
+   *     because a sealed input is bound to that key; otherwise empty
+   * @param asked the original request, before its input was sealed
+   * @param owner the provider that the coordinator reports; zero if providers are drawn at random
    */
   public record Quote(
       JobRequest request,
@@ -142,8 +143,8 @@ public final class ConsumerClient implements AutoCloseable {
   }
 
   /**
-   * Requests a quote without committing the consumer, and checks that the order's matcher has
-   * signed it. If no offer fits, the exception gives the reason.
+   * Requests a non-binding quote, and checks that the coordinator named in the order has signed it.
+   * If no offer fits, the exception gives the reason.
    */
   public Quote quote(JobRequest request) {
     return prices.quote(request);
@@ -154,7 +155,10 @@ public final class ConsumerClient implements AutoCloseable {
     return prices.price(request);
   }
 
-  /** Returns the limits that current offers set on the number of units in a program's job. */
+  /**
+   * Returns the current offers' limits on the number of units in one job. A unit is the smallest
+   * part of a job that oracles can re-run, such as one frame.
+   */
   public Set<Integer> unitLimits() {
     return api.get("/v1/network")
         .path("offers")
@@ -201,7 +205,7 @@ public final class ConsumerClient implements AutoCloseable {
             PUBLISH_TIMEOUT);
   }
 
-  /** A container's checked result, without downloading its large files. */
+  /** Returns a container's checked result, without downloading its large files. */
   public Optional<FilePackage.Result> resultListing(String orderHash) {
     return results.listing(orderHash);
   }
@@ -220,7 +224,8 @@ public final class ConsumerClient implements AutoCloseable {
   }
 
   /**
-   * Returns the client for insurance against a provider's fault. It needs gas in the wallet.
+   * Returns the client for insurance against a provider's fault. That client sends its own
+   * transactions, so the wallet needs ETH for gas.
    *
    * @param rpcUrls endpoints of the deployment's chain
    */
@@ -228,7 +233,6 @@ public final class ConsumerClient implements AutoCloseable {
     return new Insurance(this, purchases, store, deployment, signer, rpcUrls);
   }
 
-  /** An order that was sent. */
   public record Submitted(Bytes32 orderHash, String jobId) {}
 
   /** A signed order. It can be sent repeatedly, because the coordinator accepts it only once. */
@@ -238,13 +242,14 @@ public final class ConsumerClient implements AutoCloseable {
    * Signs one payment and submits the order. If the response is lost, the same order is resent, so
    * a retry never pays twice.
    *
-   * @throws ConsumerException on failure; it names the order if that may have been accepted
+   * @throws ConsumerException on failure; the message names the order if the coordinator may have
+   *     accepted it
    */
   public Submitted submit(Quote quote) {
     return purchases.sendSurely(sign(quote));
   }
 
-  /** Signs one payment; the order and its result key are on disk when this returns. */
+  /** Signs the quote's payment without sending it, and saves the order and its result key. */
   public Purchase sign(Quote quote) {
     Purchase purchase = purchases.sign(quote, null);
     mover.remember(purchase.orderHash(), quote.asked());
@@ -318,8 +323,9 @@ public final class ConsumerClient implements AutoCloseable {
    * Waits until an order's verified result is available, or it is certain that there is none. The
    * verdict can still be challenged at that point, so the payment is not final.
    *
-   * <p>If the device dies, work that this client ordered is ordered again from another device,
-   * within {@link JobRequest#totalMax}. The status is then that of the order with the result.
+   * <p>If the device fails and this client placed the order, the work is ordered again from another
+   * device, within the cost limit {@link JobRequest#totalMax}. The returned status then belongs to
+   * the order that delivered the result.
    */
   public JobStatus awaitResult(String id, Duration limit, Consumer<JobStatus> progress) {
     return awaitResult(id, limit, progress, sentence -> {});
@@ -335,7 +341,7 @@ public final class ConsumerClient implements AutoCloseable {
     return work.awaitResult(id, limit, progress, said);
   }
 
-  /** Whether the device of an order died, and the same work was ordered again. */
+  /** Whether the order's device failed, and the same work was ordered from another device. */
   public boolean isMoved(String orderHash) {
     return store.work(orderHash).size() > 1;
   }
@@ -398,13 +404,14 @@ public final class ConsumerClient implements AutoCloseable {
 
   /**
    * Downloads and decrypts the result, and checks it against the receipt's commitment. Returns
-   * empty if there is none yet. If the work was moved, the result is that of the replacement order.
+   * empty if there is none yet. If the work was moved to another device, the result is that of the
+   * replacement order.
    */
   public Optional<DecryptedResult> result(String orderHash) {
     return work.find(orderHash, results::result);
   }
 
-  /** Returns what a complaint would make public by revealing the result's one-time key. */
+  /** Returns the data that a complaint about the result would publish, including its key. */
   public Optional<ResultService.Revealed> reveal(String orderHash) {
     return work.find(orderHash, results::reveal);
   }
@@ -434,8 +441,8 @@ public final class ConsumerClient implements AutoCloseable {
   }
 
   /**
-   * Enables gasless withdrawal of the unspent funds of each order that this client sees end.
-   * Calling it again retries the withdrawals that have failed.
+   * Enables gasless withdrawal of an order's unspent funds whenever this client sees an order end.
+   * Calling this method again retries the withdrawals that have failed.
    *
    * @param notices receives a message for each withdrawal, and for each new cause of failure
    */
@@ -446,11 +453,11 @@ public final class ConsumerClient implements AutoCloseable {
   }
 
   /**
-   * Prepays gas when the coordinator refuses an order or a top-up for lack of it. That is not part
-   * of any order's price, and is not refunded.
+   * Enables prepaying the coordinator's gas when it refuses an order or a top-up for lack of
+   * prepaid gas. A prepayment is not part of any order's price, and is not refunded.
    *
-   * @param agrees is asked before each prepayment, with its amount in base units. The coordinator
-   *     chooses the amount, so limit their sum
+   * @param agrees approves each prepayment, given its amount in base units. The coordinator chooses
+   *     the amounts, so the predicate should limit their sum.
    */
   public ConsumerClient prepayingGas(Predicate<BigInteger> agrees) {
     api.prepayGas(prepayment, agrees);
@@ -458,13 +465,14 @@ public final class ConsumerClient implements AutoCloseable {
   }
 
   /**
-   * Includes an order in {@link #returningChange}, if its change is known when this client closes.
+   * Watches an order for {@link #returningChange}. The order's unspent funds are withdrawn if their
+   * amount is known by the time this client closes.
    */
   public void expectChange(Bytes32 orderHash) {
     returns.watch(orderHash.hex());
   }
 
-  /** Orders made on this machine. */
+  /** Returns the orders that are stored on this machine. */
   public List<OrderFile> orders() {
     return store.all();
   }

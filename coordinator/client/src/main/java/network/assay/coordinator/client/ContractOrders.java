@@ -19,7 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
  * then submitted with their off-chain specification and input. They need no signature.
  */
 public final class ContractOrders {
-  /** The suffix of the file with further fields of the submission. Release 0.2.0 wrote none. */
+  /** The suffix of the file that stores a submission's optional fields. Older orders lack it. */
   private static final String EXTRAS = ".hand-in";
 
   private final Deployment deployment;

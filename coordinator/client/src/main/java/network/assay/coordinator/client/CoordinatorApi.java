@@ -40,7 +40,7 @@ public final class CoordinatorApi implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int JSON_BYTES_MAX = 1024 * 1024;
 
-  /** An export has at most ten thousand lines, each under 1 kB. */
+  /** The size limit of a CSV export, which has at most 10,000 lines of under 1 kB each. */
   private static final int CSV_BYTES_MAX = 10 * 1024 * 1024;
 
   private final URI base;
@@ -62,7 +62,6 @@ public final class CoordinatorApi implements AutoCloseable {
     return json(send(HttpRequest.newBuilder(base.resolve(path)).GET(), JSON_BYTES_MAX));
   }
 
-  /** Downloads a CSV table as text. */
   public String csv(String path) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(base.resolve(path)).header("accept", "text/csv").GET();
@@ -73,7 +72,9 @@ public final class CoordinatorApi implements AutoCloseable {
     return prepaying.apply(() -> post(path, body, TIMEOUT), walletCost(body));
   }
 
-  /** What a top-up or an order takes from the wallet. An order from credit takes nothing. */
+  /**
+   * Returns the amount that a request debits from the wallet: zero for an order paid from credit.
+   */
   private static BigInteger walletCost(JsonNode body) {
     JsonNode order = body.path("order");
     JsonNode payment = order.path("lane").asInt(0) == PaymentMethods.EIP3009 ? order : body;
@@ -104,8 +105,8 @@ public final class CoordinatorApi implements AutoCloseable {
   }
 
   /**
-   * Downloads a resource, or returns empty if it does not exist yet (404). An interrupted download
-   * is resumed as long as the content is unchanged.
+   * Downloads a resource, or returns empty if the coordinator reports that it does not exist yet.
+   * An interrupted download is resumed as long as the content is unchanged.
    */
   Optional<byte[]> bytes(String path, int bytesMax) {
     try {

@@ -33,10 +33,11 @@ import network.assay.contracts.protocol.work.EmbeddingLeaves;
 /**
  * A decrypted and checked job result.
  *
- * @param plaintext for matrix work a {@link MatrixResult}, for training its last Checkpoint
+ * @param plaintext the decrypted bytes, such as an encoded {@link MatrixResult} for matrix work or
+ *     the last Checkpoint for training
  * @param embeddings one vector for each passage, in input order; empty for other workloads
  * @param container a container's evidence and files; empty for other workloads
- * @param files the folder with its large files, which are still encrypted
+ * @param files the folder with the container's large files, which are still encrypted
  * @param exact for matrix work and training, the result together with its input
  */
 public record DecryptedResult(
@@ -51,9 +52,9 @@ public record DecryptedResult(
   }
 
   /**
-   * Decrypts a container's result before any verdict. It checks that the result is sealed for this
-   * job, matches its own roots, has only the declared files, and has an exit code that qualifies
-   * for payment.
+   * Decrypts a container's result without waiting for a verdict. It checks that the result is
+   * encrypted for this job, matches the hashes in its evidence, has only the declared files, and
+   * has an exit code that qualifies for payment.
    */
   static DecryptedResult delivered(OrderFile order, ContainerJob job, long jobId, byte[] blob) {
     byte[] plaintext = ResultSealing.open(order.secret(), jobId, order.toOrder().specHash(), blob);
@@ -70,7 +71,7 @@ public record DecryptedResult(
         jobId, plaintext, List.of(), Optional.of(result), Optional.empty(), Optional.empty());
   }
 
-  /** Returns a copy with the job's input attached as an exact result. */
+  /** Returns a copy whose {@code exact} field pairs this result with the job's input. */
   DecryptedResult of(Workload kind, byte[] input) {
     return new DecryptedResult(
         jobId,
@@ -81,7 +82,7 @@ public record DecryptedResult(
         Optional.of(new ExactResult(kind, input, plaintext)));
   }
 
-  /** The exit code of a container that failed and was paid on delivery; otherwise empty. */
+  /** Returns the exit code of a container that failed but was still paid; otherwise empty. */
   public Optional<Integer> failure() {
     return container
         .map(ran -> ran.evidence().exitCode())

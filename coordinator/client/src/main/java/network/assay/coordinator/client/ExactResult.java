@@ -21,7 +21,7 @@ import network.assay.oracle.verify.training.TrainingInput;
  *
  * @param kind MATRIX or TRAINING
  */
-@SuppressWarnings("ArrayRecordComponent") // read once, never compared
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record ExactResult(Workload kind, byte[] input, byte[] plaintext) {
 
   /** Parses the result of a MATRIX job. */
@@ -29,7 +29,6 @@ public record ExactResult(Workload kind, byte[] input, byte[] plaintext) {
     return MatrixResult.parse(plaintext, input.length);
   }
 
-  /** Returns the extension of the result's file name. */
   public String suffix() {
     if (kind == Workload.TRAINING) {
       return ".npz";
@@ -39,7 +38,7 @@ public record ExactResult(Workload kind, byte[] input, byte[] plaintext) {
 
   /**
    * Encodes the result as a file: {@code .npy} for a product of the consumer's own matrices, JSON
-   * with the rounds' roots for generated matrices, and {@code .npz} for a trained network.
+   * with each round's Merkle root for generated matrices, and {@code .npz} for a trained network.
    */
   public byte[] toFile() {
     return switch (suffix()) {
@@ -71,7 +70,7 @@ public record ExactResult(Workload kind, byte[] input, byte[] plaintext) {
     return out.toByteArray();
   }
 
-  /** Splits a layer into weights and biases. Each unit's weights are followed by its bias. */
+  /** Splits a layer into weights and biases. Each neuron's weights are followed by its bias. */
   private static void layer(Map<String, byte[]> arrays, String name, double[] both, int inputs) {
     int units = both.length / (inputs + 1);
     double[] weights = new double[units * inputs];

@@ -34,7 +34,7 @@ public record InputFiles(FilePackage.Input input, Map<Bytes32, Large> large) {
   /** The overhead of each file besides its path: its length fields, or its reference. */
   private static final int HEAD_BYTES = 2 + 4 + 104;
 
-  /** Room for sealing, and for an audit's salt. */
+  /** Bytes of the input that are reserved for encryption overhead and an audit's random padding. */
   private static final int SPARE_BYTES = 256;
 
   /** A large file, which is read and encrypted again for each upload instead of being copied. */
@@ -91,7 +91,7 @@ public record InputFiles(FilePackage.Input input, Map<Bytes32, Large> large) {
     }
   }
 
-  /** The bytes that the input has left for the files' content. */
+  /** Returns the number of bytes left in the order's input for the contents of files. */
   private static long room(SortedMap<String, Path> files, SortedMap<String, byte[]> inline) {
     long heads =
         Stream.concat(files.keySet().stream(), inline.keySet().stream())

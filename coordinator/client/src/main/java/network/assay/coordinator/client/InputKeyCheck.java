@@ -16,14 +16,15 @@ import network.assay.oracle.verify.attest.job.EvidencePackage;
 import network.assay.oracle.verify.attest.job.HardwareRules;
 
 /**
- * Checks a device's input key before an input is sealed to it. The key needs a valid signature and
- * expiry, and TEE evidence if that was requested. Anything unverifiable is rejected.
+ * Checks a device's public encryption key before an input is encrypted to it. The key needs a valid
+ * signature and expiry, and TEE evidence if the consumer requested that. Anything unverifiable is
+ * rejected.
  */
 final class InputKeyCheck {
   /** The key must remain valid long enough to place the order. */
   private static final long MARGIN_S = 60;
 
-  /** Agents issue keys for two hours. A long-lived key would be worth stealing. */
+  /** The longest accepted key lifetime, which limits the damage from a stolen key. */
   private static final long LIFE_MAX_S = 86_400;
 
   /** How far the device's clock may be ahead of ours. */

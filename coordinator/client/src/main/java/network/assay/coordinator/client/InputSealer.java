@@ -21,11 +21,11 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Finds a device with a trustworthy key, and seals a container's input to it. This happens before
- * the input or its hash leaves this machine.
+ * Finds a device with a trustworthy key, and seals (encrypts) a container's input to that key. This
+ * happens before the input or its hash leaves this machine.
  */
 final class InputSealer {
-  /** Each device costs up to two requests, and possibly a check of its TEE evidence. */
+  /** The most devices tried. Each costs up to two requests and a check of its TEE evidence. */
   private static final int DEVICES_TRIED_MAX = 8;
 
   private final CoordinatorApi api;
@@ -50,7 +50,7 @@ final class InputSealer {
   }
 
   /**
-   * Seals the input.
+   * Encrypts the request's input to the first matching device whose key passes the checks.
    *
    * @throws ConsumerException NO_TRUSTED_KEY with the reason for each rejected device
    */

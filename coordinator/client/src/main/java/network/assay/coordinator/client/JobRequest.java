@@ -62,7 +62,7 @@ public record JobRequest(
     Optional<BigInteger> totalMax) {
   private static final int RESULT_BYTES_MAX = 2 * 1024 * 1024;
 
-  /** Explains in error messages why an input may be sealed although the user did not ask. */
+  /** The sentence in error messages that explains why an input was encrypted automatically. */
   static final String CREDENTIALS_SEAL =
       "A variable seals the input if its name has a dot or a dash, or if it is a credential that --public-env NAME does not publish.";
 
@@ -161,7 +161,7 @@ public record JobRequest(
         priceMax);
   }
 
-  /** Creates a container request. Its grade is SAMPLED for a listed program, else ACCEPTED. */
+  /** Creates a container request. Its grade is SAMPLED if oracles can re-run it, else ACCEPTED. */
   public static JobRequest ofContainer(
       ContainerJob job, SortedMap<String, byte[]> files, BigInteger priceMax) {
     return ofContainer(
@@ -208,17 +208,18 @@ public record JobRequest(
     return with(parts -> parts.seal = Optional.of(wish));
   }
 
-  /** Returns a copy with this limit on the number of attempts. */
   public JobRequest triedAtMost(int attempts) {
     return with(parts -> parts.attemptsMax = attempts);
   }
 
-  /** Returns a copy with a cost limit that includes reorders. Zero disables reordering. */
+  /**
+   * Returns a copy with a limit on the total cost, including new orders after a device fails. Zero
+   * disables those new orders.
+   */
   public JobRequest inAllAtMost(BigInteger total) {
     return with(parts -> parts.totalMax = Optional.of(total));
   }
 
-  /** Returns a copy with this price limit. */
   JobRequest forAtMost(BigInteger price) {
     return with(parts -> parts.priceMax = price);
   }
@@ -236,19 +237,18 @@ public record JobRequest(
     return on(hardware.of(wish));
   }
 
-  /** Returns a copy with other input files. */
   public JobRequest withInput(byte[] files) {
     return with(parts -> parts.input = files);
   }
 
-  /** Returns a copy with another container. */
   public JobRequest running(ContainerJob job) {
     return with(parts -> parts.container = Optional.of(job));
   }
 
   /** Refuses a job that no device would take, before anything is sent or signed. */
   void requireAdmissible() {
-    // Secrets are valid only once the input is sealed, so this runs again after sealing.
+    // A request with secrets is valid only once its input is sealed. So the check is skipped until
+    // then, and this method is called again after sealing.
     Optional<Refusal> refusal =
         seal.isPresent() ? Optional.empty() : AdmissionRules.check(spec(), input);
     if (refusal.isPresent()) {
@@ -256,7 +256,7 @@ public record JobRequest(
     }
   }
 
-  /** Returns a copy with the sealed container and input, which needs no further sealing. */
+  /** Returns a copy with the already encrypted input and its container, and clears {@code seal}. */
   JobRequest with(ContainerJob sealedJob, byte[] sealedInput) {
     return with(parts -> {
       parts.input = sealedInput;
@@ -304,8 +304,8 @@ public record JobRequest(
   }
 
   /**
-   * Returns a copy at grade ATTESTED. A container is then paid on its TEE's quote, without this
-   * consumer's acceptance, and its result is at most 3 MiB.
+   * Returns a copy at grade ATTESTED. A container is then paid on its TEE's attestation, without
+   * this consumer's acceptance, and its result is at most 3 MiB.
    */
   public JobRequest attested() {
     return with(parts -> {
@@ -315,8 +315,9 @@ public record JobRequest(
   }
 
   /**
-   * Returns a copy that pays for the container's run even if it fails. Call this after {@link
-   * #bySecond}: such a job then runs only while a client waits for it and signs vouchers.
+   * Returns a copy that pays for the container's run even if it fails. For per-second billing, call
+   * {@link #bySecond} first. The job then runs only while a client waits for it and signs vouchers
+   * for the time used.
    */
   public JobRequest payingForUsage() {
     ContainerJob job =
@@ -357,7 +358,7 @@ public record JobRequest(
     return with(parts -> parts.regions = wanted);
   }
 
-  /** Returns the result's size limit, which is lower if oracles must compare its pictures. */
+  /** Returns the result's size limit, which is lower if oracles must compare replicas' images. */
   private int resultBytesMax() {
     return replicas.flatMap(ReplicaWish::pictures).isPresent()
         ? Replicas.SHOWN_BYTES_MAX

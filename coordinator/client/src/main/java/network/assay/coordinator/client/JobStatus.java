@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An order's status as the coordinator reports it. Only the chain and the receipt prove it.
+ * An order's status as the coordinator reports it. The report is unverified: proof comes only from
+ * the chain and the receipt.
  *
  * @param state the state of the newest attempt
  */
@@ -42,7 +43,6 @@ public record JobStatus(String orderHash, String state, List<Attempt> attempts) 
       long deadlineS,
       boolean away,
       boolean stalled) {
-    /** An attempt that is not stalled. */
     public Attempt(
         String jobId,
         int attempt,
@@ -121,7 +121,10 @@ public record JobStatus(String orderHash, String state, List<Attempt> attempts) 
     return settled() && (!newest().isPaid() || newest().hasReceipt());
   }
 
-  /** Whether it can still give a result. A late FRAUD verdict does not reopen a refunded order. */
+  /**
+   * Whether the order can still produce a result. An order that was refunded cannot, even if a late
+   * FRAUD verdict changes its state.
+   */
   boolean isAtWork() {
     return !isOver() && (newest().verdict().isEmpty() || newest().isPaid());
   }

@@ -4,7 +4,7 @@ import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ModelNames;
 
-/** Names for registered model hashes; a hash works as well as a name. */
+/** Maps model names to their registered hashes and back. */
 public final class KnownModels {
   private KnownModels() {}
 

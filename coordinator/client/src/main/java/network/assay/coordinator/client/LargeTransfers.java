@@ -50,7 +50,7 @@ final class LargeTransfers {
   /**
    * Uploads the part of a file that the coordinator does not have yet.
    *
-   * @param coordinator the matcher of the order that will use the file
+   * @param coordinator the coordinator's address, which the order names as its matcher
    */
   void send(InputFiles.Large large, Address coordinator, EcdsaSigner signer) {
     send(
@@ -61,7 +61,7 @@ final class LargeTransfers {
         signer);
   }
 
-  /** Opens an object at an offset. */
+  /** Opens a file's content for reading from a byte offset. */
   interface Content {
     InputStream from(long offset) throws IOException;
   }

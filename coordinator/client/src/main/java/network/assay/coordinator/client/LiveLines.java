@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Streams a job's events and output, line by line. */
 final class LiveLines {
-  /** Colour and cursor codes, and what a progress bar overwrote after a carriage return. */
+  /** Matches terminal colour and cursor codes, and text that a carriage return overwrote. */
   private static final Pattern REDRAWN =
       Pattern.compile("(?s)\\A.*\\r(?=[^\\r])|\\r|\\e\\[[0-9;?]{0,32}[A-Za-z]");
 
@@ -29,7 +29,7 @@ final class LiveLines {
     read(id, follow, openLines(id), told);
   }
 
-  /** Only what the container wrote, as a terminal would leave it but without colours. */
+  /** Streams only the container's stdout and stderr, without control codes or overwritten text. */
   void output(String id, boolean follow, Consumer<ConsumerClient.LiveLine> told) {
     UnaryOperator<String> open = openLines(id);
     read(

@@ -46,7 +46,7 @@ public final class NpyWriter {
     return out.array();
   }
 
-  /** The start of the file of a float32 matrix. Its rows follow, in little-endian order. */
+  /** Returns the file header for a float32 matrix. The caller appends the little-endian rows. */
   public static byte[] floatHeader(int rows, int columns) {
     return header("<f4", rows, columns);
   }

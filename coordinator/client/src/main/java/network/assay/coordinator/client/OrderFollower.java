@@ -36,7 +36,7 @@ public final class OrderFollower {
     return read(api.get("/v1/jobs/" + id));
   }
 
-  /** Whether its wallet has stopped a job that only an acceptance could pay. */
+  /** Whether the consumer's wallet has stopped a job that is paid only on acceptance. */
   private static boolean refusesAcceptance(JsonNode job) {
     String text = job.path("spec").asString("");
     if (!job.path("endedByWallet").asBoolean(false) || text.isEmpty()) {
@@ -95,7 +95,7 @@ public final class OrderFollower {
     JsonNode timeline = attempt.path("timeline");
     JsonNode last = timeline.isEmpty() ? timeline : timeline.get(timeline.size() - 1);
     String note = (last.path("what").asString("") + " " + last.path("text").asString("")).strip();
-    // Release 0.5.0 notes "stopped" for every request to stop, whatever its effect.
+    // A coordinator of release 0.5.0 reports "stopped" even if the attempt is still billed.
     if (note.startsWith("STOPPED ") && mayStillCost(attempt)) {
       note = "STOPPED no further attempt starts, but this one may still be billed";
     }
@@ -189,9 +189,6 @@ public final class OrderFollower {
     private boolean abandoned;
     private Optional<JobStatus> paying = Optional.empty();
 
-    /**
-     * @param progress is called once for each change
-     */
     Watch(String id, Consumer<JobStatus> progress) {
       this(id, progress, true);
     }
@@ -205,12 +202,18 @@ public final class OrderFollower {
       this.progress = progress;
     }
 
-    /** Whether the last poll showed that no result can be accepted. */
+    /**
+     * Whether the last poll showed that the wallet stopped the job, so no result will be accepted.
+     */
     boolean isAbandoned() {
       return abandoned;
     }
 
-    /** Polls and pays vouchers. It tolerates outages while paying, or the container would end. */
+    /**
+     * Polls the status and sends any voucher that is due. While vouchers are being paid, a
+     * coordinator outage returns the last status instead of throwing, because the container ends if
+     * this client stops paying.
+     */
     private JobStatus statusAndPay() {
       try {
         JsonNode job = api.get("/v1/jobs/" + id);

@@ -29,14 +29,13 @@ public final class OrderStore {
   }
 
   /**
-   * @param restore gets the hash of an order that the folder lacks, and may write its files
+   * @param restore is called with the hash of a missing order, to restore it from a backup
    */
   OrderStore(Path folder, Consumer<String> restore) {
     this.restore = restore;
     this.folder = folder;
   }
 
-  /** Writes the order to disk before it returns. */
   public void keep(OrderFile order) {
     write(
         folder.resolve(order.orderHash() + ".json"), CoordinatorApi.JSON.writeValueAsBytes(order));
@@ -48,7 +47,10 @@ public final class OrderStore {
     }
   }
 
-  /** Returns the original order of this order's work, followed by any replacement orders. */
+  /**
+   * Returns the hashes of all orders for the same work: the original order, followed by any orders
+   * that replaced it after a device failed.
+   */
   List<String> work(String orderHash) {
     String first = first(orderHash);
     List<String> all = new ArrayList<>(List.of(first));
@@ -109,12 +111,14 @@ public final class OrderStore {
     write(folder.resolve(Bytes32.fromHex(orderHash).hex() + ".input"), input);
   }
 
-  /** Keeps the text that an order embeds, so that its vectors can be paired with passages. */
+  /** Stores the text of an embeddings order, so that its vectors can be paired with passages. */
   public void keepText(Bytes32 orderHash, byte[] text) {
     write(folder.resolve(orderHash.hex() + ".text"), text);
   }
 
-  /** The kept text of this order, or of the first order for the same work. */
+  /**
+   * Returns the text that {@link #keepText} stored for this order, or for the order it replaces.
+   */
   public Optional<String> text(String orderHash) {
     return kept(folder.resolve(first(orderHash) + ".text")).map(bytes -> new String(bytes, UTF_8));
   }
@@ -142,7 +146,7 @@ public final class OrderStore {
     return folder.resolve(Bytes32.fromHex(orderHash).hex() + ".cover");
   }
 
-  /** The journal of the wallet's own transactions. */
+  /** Returns the path of the database that records the transactions sent by this wallet. */
   public Path journal(Address wallet) {
     return folder.resolve("wallet-" + wallet.hex() + ".db");
   }
@@ -189,7 +193,7 @@ public final class OrderStore {
     }
   }
 
-  /** An order that was made on this machine, or that has a backup. */
+  /** Returns a stored order. A missing order is first restored from its backup, if it has one. */
   Optional<OrderFile> known(String orderHash) {
     Path file = folder.resolve(Bytes32.fromHex(orderHash).hex() + ".json");
     if (!Files.isRegularFile(file)) {

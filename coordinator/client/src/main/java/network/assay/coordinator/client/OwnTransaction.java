@@ -70,7 +70,7 @@ public final class OwnTransaction {
     return withSender((rpc, sender) -> send(intent, rpc, sender, timeoutMinS));
   }
 
-  /** Runs the work with the wallet's sender, which is not started yet. */
+  /** Calls {@code work} with a transaction sender for this wallet. The caller must start it. */
   public <T> T withSender(BiFunction<RpcEndpoints, TransactionSender, T> work) {
     try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(rpcUrls, deployment.chainId()));
         SqliteStore store = SqliteStore.open(journal);
@@ -94,7 +94,8 @@ public final class OwnTransaction {
       sender.start();
       TxOutcome outcome = await(sender, wanted, timeoutS);
       if (!(outcome
-          instanceof TxOutcome.Included)) { // retry: the failure may be an earlier run's
+          // The journal may hold a failure from an earlier run, so retry under a new id.
+          instanceof TxOutcome.Included)) {
         outcome = await(sender, renamed(wanted), timeoutS);
       }
       return switch (outcome) {
@@ -130,7 +131,7 @@ public final class OwnTransaction {
     }
   }
 
-  /** Checks for ETH, which a wallet that has only signed payments usually lacks. */
+  /** Throws NO_GAS if the wallet lacks ETH, which is usual if it has only signed payments. */
   private void requireGas(RpcEndpoints rpc) {
     if (!canPay(rpc, wallet.address(), new GasEstimator(rpc, wallet.address()).transferGas())) {
       BigInteger has = ethBalance(rpc, wallet.address());
@@ -141,7 +142,7 @@ public final class OwnTransaction {
     }
   }
 
-  /** Whether the account can pay for so much gas at the current fees. */
+  /** Whether the account has enough ETH to pay for this amount of gas at the current fees. */
   public static boolean canPay(RpcEndpoints rpc, Address account, long gas) {
     BigInteger baseFee = rpc.read("the base fee", RpcNode::head).baseFeePerGas();
     SenderConfig config = SenderConfig.standard();
@@ -154,21 +155,21 @@ public final class OwnTransaction {
   }
 
   /**
-   * Deposits tokens from the wallet until its credit, from which bonds are taken, covers a bond.
+   * Deposits tokens from the wallet into the vault until the wallet's credit can pay a bond.
    *
-   * @param bond token base units
+   * @param bond the security deposit that a contract will take from the credit, in token base units
    */
   public void deposit(AssayContracts contracts, long jobId, BigInteger bond) {
     deposit(contracts, JobIds.text(jobId), bond);
   }
 
-  /** Tops up the credit to cover any bond. The purpose names the transactions in the journal. */
+  /** Tops up the wallet's credit to {@code bond}. {@code purpose} labels the journal entries. */
   public void deposit(AssayContracts contracts, String purpose, BigInteger bond) {
     BigInteger missing = bond.subtract(contracts.money().credit(wallet.address()));
     if (missing.signum() <= 0) {
       return;
     }
-    // The id is unique, so that the journal does not take this for an earlier bond's deposit.
+    // A unique id keeps the journal from mistaking this deposit for an earlier one.
     String id = "bond/" + purpose + "/" + System.currentTimeMillis();
     String _ = send(at -> at.money().approve(id + "/approve", deployment.vault(), missing));
     String _ = send(at -> at.money().deposit(id + "/deposit", missing));

@@ -32,7 +32,10 @@ final class Purchases {
   private static final Set<String> UNHEARD =
       Set.of("COORDINATOR_UNREACHABLE", "DATABASE_UNAVAILABLE", "CHAIN_UNAVAILABLE");
 
-  /** Sends are 250 ms apart. A failover can take longer, so the user may have to check later. */
+  /**
+   * The most attempts to send an order, 250 ms apart. A coordinator failover can take longer, so
+   * the final error tells the user to check the order later.
+   */
   private static final int SENDS_MAX = 20;
 
   private final CoordinatorApi api;
@@ -79,7 +82,7 @@ final class Purchases {
     return purchases.stream().map(this::sendSurely).toList();
   }
 
-  /** Whether an order may have been taken although sending it failed. */
+  /** Whether the coordinator may have accepted the order although sending it failed. */
   static boolean mayBeTaken(ConsumerException failure) {
     return UNHEARD.contains(failure.reason()) || failure.reason().equals("INTERRUPTED");
   }

@@ -107,7 +107,7 @@ final class QuoteService {
 
   /**
    * Checks that the coordinator's proposed order matches the request's work and price limits. The
-   * coordinator may choose the time windows and the matcher.
+   * deadlines and the matcher (the coordinator's address) are not checked.
    */
   static void requireAsAsked(JobRequest request, byte[] spec, Order order) {
     require("specHash", order.specHash().equals(JobSpec.hash(spec)));
@@ -127,7 +127,6 @@ final class QuoteService {
     }
   }
 
-  /** Returns the fields of a JSON object as text. */
   private static Map<String, String> texts(JsonNode node) {
     Map<String, String> out = new LinkedHashMap<>();
     for (String name : node.propertyNames()) {

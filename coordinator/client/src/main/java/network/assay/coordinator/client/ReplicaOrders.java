@@ -91,7 +91,9 @@ public final class ReplicaOrders {
         Address.ZERO);
   }
 
-  /** Waits until every replica has a verdict, and downloads a result of the majority. */
+  /**
+   * Waits until every replica has a verdict, and downloads a result that the majority agrees on.
+   */
   public static Outcome await(
       ConsumerClient client,
       List<ConsumerClient.Submitted> orders,
@@ -112,7 +114,9 @@ public final class ReplicaOrders {
     return new Outcome(each, result);
   }
 
-  /** Waits for a paid replica's result. A bad one gives empty, so that another is tried. */
+  /**
+   * Waits for a paid replica's result. Returns empty if it is invalid or does not arrive in time.
+   */
   private static Optional<DecryptedResult> delivered(ConsumerClient client, JobStatus status) {
     long end = System.nanoTime() + DELIVERY.toNanos();
     while (true) {

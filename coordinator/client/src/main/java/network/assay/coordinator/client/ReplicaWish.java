@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * The settings for running a job on several providers.
  *
  * @param count the number of replicas; each is paid if it agrees with the majority
- * @param pictures how similar PNG and PPM files must be, which lets oracles see them; if empty, all
- *     files must be equal, and oracles see only their names, lengths and hashes
+ * @param pictures the tolerance for comparing PNG and PPM files, which the oracles then get to see.
+ *     If empty, all files must be equal, and oracles see only their names, lengths and hashes.
  */
 public record ReplicaWish(int count, Optional<Replicas.Likeness> pictures) {
   /** The smallest number of replicas that can outvote one wrong result. */
@@ -32,7 +32,7 @@ public record ReplicaWish(int count, Optional<Replicas.Likeness> pictures) {
   /**
    * Creates settings from command-line options.
    *
-   * @param alike {@code MEAN,WORST}, or null
+   * @param alike the tolerance for comparing images, as {@code MEAN,WORST}; null for exact equality
    */
   public static ReplicaWish of(int count, @Nullable String alike) {
     if (alike == null) {

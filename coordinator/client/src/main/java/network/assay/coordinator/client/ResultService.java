@@ -130,7 +130,7 @@ public final class ResultService {
     Optional<Receipt> receipt = receipt(orderHash);
     Optional<byte[]> blob = store.keptResult(orderHash).or(() -> sealed(orderHash));
     if (receipt.isEmpty() && blob.isPresent() && order.toSpec().has(ContainerFeature.VOUCHERS)) {
-      // Vouchers have paid for it, even if the job closes without a verdict.
+      // The result was paid for with vouchers, so it is returned even without a receipt.
       return Optional.of(
           delivered(orderHash, api.get("/v1/jobs/" + orderHash).path("jobId").asString("")));
     }
@@ -176,7 +176,10 @@ public final class ResultService {
     }
   }
 
-  /** Opens a result even if it is invalid. Returns empty until it and its receipt exist. */
+  /**
+   * Decrypts a result for a complaint, even if it is invalid. Returns empty until both the result
+   * and its receipt exist.
+   */
   Optional<Revealed> reveal(String orderHash) {
     Bytes32 secret = store.find(orderHash).secret();
     return receipt(orderHash)

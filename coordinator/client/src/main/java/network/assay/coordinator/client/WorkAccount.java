@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import network.assay.contracts.client.governance.Units;
 
 /**
- * The cost of each order for work that was reordered after its device died. Amounts are in token
- * base units, as the coordinator reports them.
+ * The cost of each order for work that was ordered again after its device failed. Amounts are in
+ * token base units, as the coordinator reports them.
  */
 public record WorkAccount(List<Part> orders) {
   public WorkAccount {
@@ -57,7 +57,6 @@ public record WorkAccount(List<Part> orders) {
           newest.deadlineS());
     }
 
-    /** Returns the fields for JSON output, with amounts as strings. */
     Map<String, Object> json() {
       Map<String, Object> out = new LinkedHashMap<>();
       out.put("orderHash", orderHash);
@@ -72,7 +71,6 @@ public record WorkAccount(List<Part> orders) {
       return out;
     }
 
-    /** Returns a human-readable line. */
     String line() {
       String money =
           held.signum() > 0

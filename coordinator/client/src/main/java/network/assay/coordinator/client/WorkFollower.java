@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Waits for the result of work that may have several orders, because its device died. */
+/** Waits for the result of work, which has several orders if a device failed and was replaced. */
 final class WorkFollower {
   private final OrderFollower orders;
   private final OrderStore store;
@@ -26,9 +26,7 @@ final class WorkFollower {
     this.mover = mover;
   }
 
-  /**
-   * @param said receives a message when the work is reordered, or cannot be
-   */
+  /** Waits for a result. {@code said} is told when the work is ordered again, or cannot be. */
   JobStatus awaitResult(
       String id, Duration limit, Consumer<JobStatus> progress, Consumer<String> said) {
     long end = System.nanoTime() + limit.toNanos();
@@ -89,7 +87,8 @@ final class WorkFollower {
         if (watches.size() == 1 || e.reason().equals("INTERRUPTED")) {
           throw e;
         }
-        missed |= !e.reason().equals("UNKNOWN_JOB"); // unknown: signed but never sent
+        // An unknown order was signed but never sent, so it is not a failed poll.
+        missed |= !e.reason().equals("UNKNOWN_JOB");
       }
     }
     return new Look(seen, missed);
@@ -119,7 +118,7 @@ final class WorkFollower {
     if (asked.remove(orderHash)) {
       asked.addFirst(orderHash);
     }
-    // An order that was given up can still get a verdict and a receipt, but it has no result.
+    // Prefer paid orders: an abandoned order can get a receipt, but has no result.
     List<String> paid = asked.stream().filter(this::isPaid).toList();
     return (paid.isEmpty() ? asked : paid)
         .stream().flatMap(one -> sent(() -> of.apply(one)).stream()).findFirst();

@@ -22,17 +22,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class WorkMover {
   /**
-   * How long a device may be lost. It is long enough for an agent to restart and resume its job,
-   * and short enough that the work runs elsewhere 15 s after the device died.
+   * How long a device may be disconnected or stalled before its work is ordered again. It is long
+   * enough for an agent to restart and resume its job.
    */
   static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(8);
 
   private static final Duration ASKED_EVERY = Duration.ofSeconds(2);
 
-  /** The limit on orders for one work, which may itself be what crashes the devices. */
+  /** The most orders for the same work, because the work itself may be crashing the devices. */
   private static final int ORDERS_MAX = 4;
 
-  /** Each request can hold a 256 KiB input. Evicted requests are not reordered. */
+  /** The most requests kept, each with up to 256 KiB of input. An evicted one has no failover. */
   private static final int REMEMBERED_MAX = 64;
 
   private final QuoteService prices;
@@ -42,9 +42,6 @@ final class WorkMover {
   private final Duration failoverTimeout;
   private final Map<String, JobRequest> remembered = new LinkedHashMap<>();
 
-  /**
-   * @param failoverTimeout how long a device may be lost before its work is reordered
-   */
   WorkMover(
       QuoteService prices,
       Purchases purchases,
@@ -97,16 +94,16 @@ final class WorkMover {
   }
 
   /**
-   * Starts watching one work.
+   * Starts watching an order for device failures.
    *
-   * @param first the hash of its original order
+   * @param first the hash of the original order
    * @param said receives each new progress message
    */
   Watch watch(String first, Consumer<String> said) {
     return new Watch(first, said);
   }
 
-  /** The failover state of one work, while a caller waits for its result. */
+  /** The failover state of an order and its replacements, while a caller waits for the result. */
   final class Watch {
     private final String first;
     private final Consumer<String> said;
@@ -122,7 +119,7 @@ final class WorkMover {
     }
 
     /**
-     * Reorders the work if all of its devices have been lost for too long.
+     * Orders the work again if all of its devices have been disconnected or stalled for too long.
      *
      * @param orders the work's orders that the coordinator knows
      */
@@ -152,7 +149,7 @@ final class WorkMover {
     }
 
     private void move(JobRequest asked, List<JobStatus> all, List<JobStatus> lost) {
-      // Only the user stops the newest order.
+      // This class stops only replaced orders, so a stopped newest order is the user's decision.
       if (changes.isStopped(all.getLast().orderHash())) {
         say(gone(lost) + "; the order was stopped, so the work is not ordered again");
         return;
