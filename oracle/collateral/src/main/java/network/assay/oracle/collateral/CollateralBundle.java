@@ -23,7 +23,8 @@ import java.util.Set;
 import network.assay.oracle.verify.attest.Collateral;
 
 /**
- * An archive of collateral in one file, for verifiers without network access.
+ * An archive of collateral (hardware vendors' certificates and revocation data) in one file, for
+ * verifiers without network access.
  *
  * <p>The format is {@code "ASCB1\n" ‖ u32 n ‖ n × SHA-256 of an item's raw bytes, ascending ‖ n ×
  * item ‖ SHA-256 of everything before}. It is uncompressed, which rules out decompression bombs.
@@ -104,7 +105,6 @@ public final class CollateralBundle {
     }
   }
 
-  /** Returns whether the bytes start with a bundle's magic number. */
   public static boolean isBundle(byte[] start) {
     return start.length >= MAGIC.length && Arrays.equals(Arrays.copyOf(start, MAGIC.length), MAGIC);
   }

@@ -53,7 +53,6 @@ public final class CollateralCache implements AutoCloseable {
       }
     }
 
-    /** Returns the defaults, which hold several months of collateral for a large fleet. */
     public static Limits defaults() {
       return new Limits(20_000, 512L * 1024 * 1024);
     }
@@ -202,7 +201,10 @@ public final class CollateralCache implements AutoCloseable {
     void run() throws IOException;
   }
 
-  /** Runs under the file lock. A monitor is needed too: within one JVM, a FileLock would throw. */
+  /**
+   * Runs the work under the folder's file lock. Threads also synchronize on a static monitor,
+   * because locking a file twice within one JVM throws instead of waiting.
+   */
   private void locked(Work work) throws IOException {
     synchronized (IN_THIS_PROCESS) {
       try (FileLock held = lock.lock()) {

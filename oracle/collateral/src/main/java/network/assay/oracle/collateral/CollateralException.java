@@ -1,6 +1,6 @@
 package network.assay.oracle.collateral;
 
-/** Collateral is invalid or unavailable. Has a reason code, and actual and expected values. */
+/** Thrown if collateral (a hardware vendor's data for attestation) is invalid or unavailable. */
 public final class CollateralException extends RuntimeException {
   private static final long serialVersionUID = 1;
   private final String reason;

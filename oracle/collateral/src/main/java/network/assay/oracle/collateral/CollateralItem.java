@@ -10,13 +10,13 @@ import network.assay.oracle.verify.attest.Collateral;
 import network.assay.oracle.verify.attest.Hashes;
 
 /**
- * One item of collateral, exactly as delivered. It is never re-encoded, because the vendor's
- * signature covers these bytes.
+ * One item of a hardware vendor's attestation data, such as a certificate or a revocation list. Its
+ * bytes are never re-encoded, because the vendor's signature covers them.
  *
  * @param key the lookup key within the item's kind; see {@link Collateral.Kind}
  * @param validity the validity period, read from the content
  * @param source the item's origin, for display only
- * @param issuerChain certificates that were delivered with it, PEM or DER; may be empty
+ * @param issuerChain certificates that were delivered with the item, PEM or DER; may be empty
  */
 @SuppressWarnings("ArrayRecordComponent") // equals and hashCode are by content
 public record CollateralItem(
@@ -63,7 +63,6 @@ public record CollateralItem(
     }
   }
 
-  /** Creates an item without an issuer chain. */
   CollateralItem(Collateral.Kind kind, String key, Validity validity, String source, byte[] raw) {
     this(kind, key, validity, source, raw, List.of());
   }

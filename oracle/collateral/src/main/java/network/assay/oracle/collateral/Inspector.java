@@ -45,7 +45,7 @@ public final class Inspector {
   /** The assumed validity of an OCSP response without nextUpdate, which RFC 6960 allows. */
   private static final Duration OPEN_OCSP = Duration.ofDays(1);
 
-  /** A manifest has no expiry date, so it is fetched again after this period. */
+  /** The assumed validity of an NVIDIA reference manifest (RIM), which has no expiry date. */
   private static final Duration RIM = Duration.ofDays(30);
 
   private static final ASN1ObjectIdentifier AMD_CHIP_ID =
@@ -129,7 +129,7 @@ public final class Inspector {
     }
     if (tree.has("tcbInfo")) {
       JsonNode info = tree.get("tcbInfo");
-      // Version 2 has no id, because it supports only SGX.
+      // Version 2 of Intel's TCB info has no "id" field, because it supports only SGX.
       String tee = info.has("id") ? text(info, "id") : "SGX";
       String fmspc = text(info, "fmspc").toLowerCase(Locale.ROOT);
       if (!List.of("SGX", "TDX").contains(tee) || !fmspc.matches("[0-9a-f]{12}")) {
@@ -166,9 +166,7 @@ public final class Inspector {
 
   // --- NVIDIA's XML ---
 
-  /**
-   * Finds a manifest's tagId by a text search of its root tag. Only the verifier parses the XML.
-   */
+  /** Identifies an NVIDIA manifest by the tagId in its root tag, without parsing the XML. */
   private static CollateralItem rim(byte[] raw, String source, Instant now) {
     String head = new String(raw, 0, Math.min(raw.length, 8192), UTF_8);
     int root = head.indexOf("SoftwareIdentity");
@@ -254,7 +252,7 @@ public final class Inspector {
     };
   }
 
-  /** AMD's names end in the product: ARK-Milan, SEV-Milan, SEV-VLEK-Milan. */
+  /** Whether this is the name of an AMD CA, such as ARK-Milan, SEV-Milan or SEV-VLEK-Milan. */
   private static boolean isAmd(String name) {
     return name.matches("(ARK|SEV|SEV-VLEK)-(Milan|Genoa|Turin|Siena|Bergamo)");
   }

@@ -55,7 +55,7 @@ final class ItemFile {
     return out.array();
   }
 
-  /** Writes durably through a temporary file, which the cache deletes after a crash. */
+  /** Writes durably by renaming a temporary file. The cache removes any that a crash leaves. */
   static void writeAtomically(Path target, byte[] bytes) throws IOException {
     Path temporary = target.resolveSibling(target.getFileName() + UNFINISHED);
     AtomicWriter.with(FLUSH_FILE, FLUSH_FOLDER)

@@ -46,9 +46,9 @@ public final class AmdKds {
   }
 
   /**
-   * The TCB levels for which a chip's certificate is requested.
+   * The firmware patch levels for which a chip's certificate is requested.
    *
-   * @param fmc the FMC level, which only Turin has; -1 for none
+   * @param fmc the level of the first mutable code firmware; ignored except for Turin CPUs
    */
   public record Tcb(int bootLoader, int tee, int snp, int microcode, int fmc) {
     String query(Product product) {
@@ -100,7 +100,7 @@ public final class AmdKds {
     return item(Kind.AMD_CRL, product.key(), uri);
   }
 
-  /** Fetches a product's chain and CRL, which offline verification needs besides the VCEKs. */
+  /** Fetches a product's certificate chain and revocation list. */
   public List<CollateralItem> product(Signer signer, Product product) {
     return List.of(chain(signer, product), crl(signer, product));
   }

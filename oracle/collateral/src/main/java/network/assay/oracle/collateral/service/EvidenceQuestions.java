@@ -33,7 +33,11 @@ public final class EvidenceQuestions {
     this.nvidia = new NvidiaServices(http, at, clock);
   }
 
-  /** Adds the requests for these needs to the list. {@code name} labels the evidence in notes. */
+  /**
+   * Appends to {@code into} the requests that fetch the collateral in {@code needs}.
+   *
+   * @param name the evidence's name, for messages to the user
+   */
   public void of(Set<Need> needs, String name, List<Question> into) {
     if (needs.isEmpty()) {
       into.add(notes -> {
@@ -83,7 +87,7 @@ public final class EvidenceQuestions {
 
   private void amd(Need.Amd need, List<Question> into) {
     AmdKds.Signer signer = need.vlek() ? AmdKds.Signer.vlek : AmdKds.Signer.vcek;
-    // A version 2 report does not name its product. Turin never produces that version.
+    // A version 2 report does not name its CPU generation. Only Milan and Genoa produce it.
     List<SnpProduct> products =
         need.product().map(List::of).orElse(List.of(SnpProduct.MILAN, SnpProduct.GENOA));
     if (need.vlek()) {
@@ -115,7 +119,7 @@ public final class EvidenceQuestions {
     throw last == null ? new CollateralException("WRONG_CHIP", "no product", "one") : last;
   }
 
-  /** Fetches a manifest by the first id that the service knows, and its signers' OCSP status. */
+  /** Fetches a manifest and the OCSP status of its signers, trying each candidate id in turn. */
   private List<CollateralItem> manifest(Need.Manifest need, List<String> notes) {
     CollateralItem found = first(need.ids());
     List<CollateralItem> all = new ArrayList<>(List.of(found));

@@ -37,7 +37,7 @@ public final class IntelPcs {
     }
   }
 
-  /** The CA that certified the platform's PCK. */
+  /** The Intel CA that issued the platform's provisioning certification key (PCK) certificate. */
   public enum Ca {
     PROCESSOR,
     PLATFORM;

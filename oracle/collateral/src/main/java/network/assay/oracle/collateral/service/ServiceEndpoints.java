@@ -5,16 +5,14 @@ import java.net.URI;
 /**
  * The URLs of the vendors' services. Each may be replaced by a compatible caching service.
  *
- * @param intel PCS or PCCS, without {@code /sgx/certification/v4}
- * @param intelRootCrl the root CA's CRL, DER
- * @param amd KDS, without {@code /vcek/v1}
- * @param nvidiaRim RIM service, without {@code /v1/rim}
- * @param nvidiaOcsp OCSP responder
+ * @param intel Intel's Provisioning Certification Service, without {@code /sgx/certification/v4}
+ * @param intelRootCrl the revocation list of Intel's root CA, in DER
+ * @param amd AMD's Key Distribution Service, without {@code /vcek/v1}
+ * @param nvidiaRim NVIDIA's reference manifest service, without {@code /v1/rim}
  */
 public record ServiceEndpoints(
     URI intel, URI intelRootCrl, URI amd, URI nvidiaRim, URI nvidiaOcsp) {
 
-  /** Returns the official URLs of Intel's PCS, AMD's KDS and NVIDIA's attestation services. */
   public static ServiceEndpoints vendors() {
     return new ServiceEndpoints(
         URI.create("https://api.trustedservices.intel.com"),

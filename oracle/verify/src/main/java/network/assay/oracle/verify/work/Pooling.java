@@ -13,12 +13,11 @@ public final class Pooling {
   private Pooling() {}
 
   /**
-   * Mean over all tokens, L2-normalised.
+   * Returns the mean of the tokens' vectors, scaled to an L2 norm of one.
    *
-   * @param rows [tokens][dim], at least one row, all of one length, finite
-   * @return dim numbers with an L2 norm of one
-   * @throws IllegalArgumentException if there is no row, rows differ in length, or the mean has no
-   *     direction (zero or not finite)
+   * @param rows one finite vector per token, all of the same length
+   * @throws IllegalArgumentException if there is no row, rows differ in length, or the mean is zero
+   *     or not finite
    */
   public static float[] embedding(float[][] rows) {
     if (rows.length == 0 || rows[0].length == 0) {

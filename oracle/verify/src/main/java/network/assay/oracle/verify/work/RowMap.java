@@ -3,7 +3,10 @@ package network.assay.oracle.verify.work;
 import java.util.Arrays;
 import java.util.List;
 
-/** Numbers the rows of an embeddings job over all its passages: row ↔ (unit, token). */
+/**
+ * Maps an embedding job's row numbers to tokens. The job has one row per token, numbered
+ * consecutively across all its passages of text. A passage is also called a unit.
+ */
 public final class RowMap {
 
   /** The index of each unit's first row, followed by the total number of rows. */
@@ -29,7 +32,6 @@ public final class RowMap {
     return firstRow.length - 1;
   }
 
-  /** Number of rows over all units. */
   public long rows() {
     return firstRow[units()];
   }

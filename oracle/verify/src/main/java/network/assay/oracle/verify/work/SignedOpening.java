@@ -11,8 +11,8 @@ import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.WorkCommit;
 
 /**
- * An opening with its unverified signature. Anyone may have relayed it, so bytes that the device
- * did not sign are ignored and never count against the device.
+ * An opening (the sampled part of a device's work) with its unverified signature. Anyone may have
+ * relayed it, so bytes that the device did not sign never count against the device.
  *
  * @param bytes the encoded opening; for embeddings, as {@link OpenedRow#encode} writes it
  */

@@ -1,4 +1,4 @@
-/** Compares opened samples with a re-run, which is done behind the ModelRunner interface. */
+/** Compares samples of a provider's work with an oracle's re-run by a ModelRunner. */
 @NullMarked
 package network.assay.oracle.verify.work;
 

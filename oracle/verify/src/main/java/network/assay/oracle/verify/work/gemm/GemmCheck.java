@@ -42,9 +42,10 @@ public final class GemmCheck {
   }
 
   /**
-   * Checks an opening.
+   * Checks the sampled rows in an opening.
    *
-   * @param commit a commitment for generated operands; its units are the rounds, its rows is n
+   * @param commit the device's commitment to work on generated matrices; {@code units()} is the
+   *     number of rounds, and {@code rows()} is the matrix size n
    * @param draw the sampled rows of each round
    * @param own this oracle's secure random generator, used only after the commitment
    * @param opening a {@link MatrixOpening}, whose signature the caller must check

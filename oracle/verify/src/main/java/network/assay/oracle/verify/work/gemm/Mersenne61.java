@@ -31,7 +31,7 @@ final class Mersenne61 {
     return reduce((low & P) + (high << 3 | low >>> 61));
   }
 
-  /** A signed number times an element. */
+  /** Multiplies a field element by a signed integer, modulo P. */
   static long times(int signed, long element) {
     long product = times(Math.abs((long) signed), element);
     return signed < 0 && product != 0 ? P - product : product;

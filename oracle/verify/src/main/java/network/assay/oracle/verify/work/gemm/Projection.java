@@ -5,7 +5,8 @@ import network.assay.contracts.protocol.work.OperandGenerator.Matrix;
 import network.assay.contracts.protocol.work.RowExpander;
 
 /**
- * The vector v = B·r of one round, with which row i of C is checked as C_i·r = A_i·v.
+ * The vector v = B·r, where r is the oracle's secret vector. Row i of a claimed product C = A·B is
+ * checked as C_i·r = A_i·v.
  *
  * <p>B is generated once as a stream (n²/64 digests) and is not stored. Rows of Bᵀ are processed
  * eight at a time. The 4-bit digits of two rows index a table of 256 precomputed sums, so one
@@ -53,7 +54,7 @@ final class Projection {
     return new Projection(digits);
   }
 
-  /** table[16·a + b] = a·first + b·second. */
+  /** Fills the table so that table[16·a + b] = a·first + b·second, for all 4-bit a and b. */
   private static void fill(long[] table, long first, long second) {
     long high = 0;
     for (int a = 0; a < 16; a++) {
@@ -66,7 +67,10 @@ final class Projection {
     }
   }
 
-  /** Accumulates eight rows. A folded sum plus four table entries cannot overflow 64 bits. */
+  /**
+   * Adds eight rows of Bᵀ, weighted through the tables, to the sums in {@code digits}. Each sum
+   * stays near 2^61 after {@code fold}, so adding four table entries cannot overflow 64 bits.
+   */
   private static void addRows(long[] digits, byte[][] rows, long[][] tables) {
     byte[] p0 = rows[0];
     byte[] p1 = rows[1];
@@ -106,7 +110,7 @@ final class Projection {
     return ((first & 15) << 4) | (second & 15);
   }
 
-  /** Σ A[i,k]·v[k] for a packed row of A. */
+  /** Returns the dot product of v and a row of A, given as two 4-bit entries per byte. */
   long times(byte[] packedRow) {
     long digits = 0;
     for (int k = 0; k < packedRow.length; k++) {
