@@ -17,7 +17,6 @@ import network.assay.oracle.verify.work.Pooling;
 @SuppressWarnings("ArrayRecordComponent")
 public record Activations(int[] tokenIds, float[][] rows, float[] embedding) {
 
-  /** Checks that there is one row for each token. */
   public Activations {
     if (tokenIds.length != rows.length) {
       throw new IllegalArgumentException(

@@ -91,7 +91,7 @@ final class BertText {
     };
   }
 
-  /** Tests Unicode's White_Space property, which neither isWhitespace nor isSpaceChar matches. */
+  /** Tests Unicode's White_Space property, which no method of Character matches exactly. */
   private static boolean isWhiteSpace(int c) {
     return (c >= 0x09 && c <= 0x0D) || c == 0x85 || Character.isSpaceChar(c);
   }

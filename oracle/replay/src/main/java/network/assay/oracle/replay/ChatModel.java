@@ -145,7 +145,6 @@ public final class ChatModel implements AutoCloseable {
     return array(all);
   }
 
-  /** Decodes an answer's tokens to text. */
   String text(List<Integer> answer) {
     return tokenizer.decode(answer);
   }

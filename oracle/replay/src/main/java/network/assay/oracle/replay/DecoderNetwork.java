@@ -48,7 +48,7 @@ final class DecoderNetwork implements AutoCloseable {
     }
   }
 
-  /** Receives the logits after each input token, one for each vocabulary entry. */
+  /** Receives the model's scores (logits) for the next token, after each input token. */
   @FunctionalInterface
   interface Logits {
     void after(int token, float[] logits);

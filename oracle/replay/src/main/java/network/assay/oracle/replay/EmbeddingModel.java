@@ -5,8 +5,8 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
  * A handle on a registered embedding model. Results are bit-identical across runs, threads and
- * handles on one machine. Across machines they may differ by about 1e-6 in relative L2, which the
- * fp32 band tolerates.
+ * handles on one machine. Across machines they may differ by about 1e-6 in relative L2 distance,
+ * which is within the tolerance for fp32.
  *
  * <p>Each passage runs alone, without padding, because batching changes the tensor shapes and, on
  * some machines, the last bits. This class is thread-safe, and runs on the calling thread.
@@ -74,7 +74,7 @@ public final class EmbeddingModel implements AutoCloseable {
     }
   }
 
-  /** Runs the network on arbitrary token ids, for tests. */
+  /** Returns the last hidden layer for these token ids. Package-private for tests. */
   float[][] lastHidden(int[] tokens) throws OrtException {
     return shared.network.lastHidden(tokens);
   }

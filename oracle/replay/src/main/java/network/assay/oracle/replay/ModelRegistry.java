@@ -32,9 +32,9 @@ public final class ModelRegistry {
   public static final ModelId MINI_LM_BF16 = MINI_LM_FP32.in("bf16");
 
   /**
-   * The same network with 8-bit weights, in a quarter of the memory. It has its own hash, but no
-   * verifier compares it across machines. Passing it off as fp32 is the fraud that the fp32
-   * tolerance must catch.
+   * MiniLM with 8-bit weights, in a quarter of the memory. Oracles cannot verify its results,
+   * because it has no tolerance. It is the cheap substitute that the fp32 tolerance must detect
+   * when a provider passes it off as fp32.
    */
   public static final ModelId MINI_LM_INT8 =
       new ModelId(
@@ -86,7 +86,6 @@ public final class ModelRegistry {
     return KNOWN.stream().filter(ModelFiles::areThere).toList();
   }
 
-  /** Finds a model by its exact name. */
   public static Optional<ModelId> byName(String name) {
     return KNOWN.stream().filter(model -> model.name().equals(name)).findFirst();
   }

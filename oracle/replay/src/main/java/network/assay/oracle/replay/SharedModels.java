@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Keeps one reference-counted session per model and process, which many threads can use at once. A
- * devnet runs four oracles and three agents in one process, and would otherwise hold seven copies
- * of 90 MB of weights.
+ * Keeps one reference-counted ONNX session per model and process, which many threads can use at
+ * once. A development network runs several oracles and agents in one process, and each would
+ * otherwise load its own copy of the weights.
  */
 final class SharedModels {
 

@@ -36,7 +36,6 @@ final class Unicode16 {
 
   private Unicode16() {}
 
-  /** Whether Unicode 16.0 has assigned this code point. */
   static boolean isAssigned(int codePoint) {
     int found = Arrays.binarySearch(FIRST, codePoint);
     int range = found >= 0 ? found : -found - 2;

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 public final class WordPieceTokenizer {
 
   /**
-   * The input limit. It is well above a passage's 600 characters, and keeps the normalisation of
-   * malicious accent sequences cheap.
+   * The input limit, in UTF-16 units. It fits the longest allowed passage (4,096 code points), yet
+   * is low enough that a malicious run of combining accents is cheap to normalise.
    */
   public static final int TEXT_CHARS_MAX = 8_192;
 

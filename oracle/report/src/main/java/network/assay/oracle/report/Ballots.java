@@ -14,9 +14,9 @@ import network.assay.contracts.protocol.consensus.Proposal;
 import network.assay.contracts.protocol.consensus.RoundChange;
 
 /**
- * The votes that this node has signed at one height, and the effects of the current input. It signs
- * at most one value per kind and round, even across restarts. A vote's {@link Effect.Persist} is
- * emitted at signing, so it always precedes sending the vote.
+ * The votes that this node has signed at one height, and the pending effects of the state machine's
+ * step. It signs at most one value per vote kind and round, even across restarts. A vote's {@link
+ * Effect.Persist} is emitted at signing, so it always precedes sending the vote.
  */
 final class Ballots {
   private record Slot(String kind, long round) {}

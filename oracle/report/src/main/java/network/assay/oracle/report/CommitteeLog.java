@@ -35,10 +35,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
    */
   private static final int BUFFERED_MAX = 16;
 
-  /**
-   * Limit on decisions sent to one peer per block, because a response is about 100 times the
-   * request's size.
-   */
+  /** Limit on decisions sent to one peer per block, as a decision is far larger than a request. */
   private static final int ANSWERS_MAX = 32;
 
   /**
@@ -47,10 +44,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
    */
   static final int UNREPORTED_MAX = 256;
 
-  /**
-   * A responsive leader that keeps failing to get a decision in its rounds still gets the full
-   * round timeout once in this number of turns.
-   */
+  /** A repeatedly failing leader gets a short timeout, except once in this many turns. */
   private static final int FULL_TIME_EVERY = 4;
 
   /**
@@ -118,7 +112,6 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     return decided;
   }
 
-  /** The height being decided. */
   public long height() {
     return decided.height();
   }
@@ -138,7 +131,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     agreement = newAgreement();
   }
 
-  /** Restores a persisted vote or lock. Records of heights that are already decided are ignored. */
+  /** Restores a persisted vote or locked proposal. Records of decided heights are ignored. */
   void restoreVote(Durable record) {
     agreement.restore(record);
   }
@@ -232,7 +225,6 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     };
   }
 
-  /** Handles a new block with the given timestamp. */
   List<Effect> onBlock(long blockTimeS) {
     chainTimeS = Math.max(chainTimeS, blockTimeS);
     Arrays.fill(answersLeft, ANSWERS_MAX);
@@ -273,7 +265,8 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     } else if (order == 0) {
       collectEffects(deliver(from, message));
       if (message instanceof Decision && seq < height() && from != view.self()) {
-        out.add(new Effect.RequestDecision(from, height())); // the peer may have more
+        // The peer may have later decisions too.
+        out.add(new Effect.RequestDecision(from, height()));
       }
     } else if (order < 0) {
       if (message instanceof PeerMessage.ChangeRound) {
@@ -318,7 +311,8 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     sawHeight(from, message instanceof Decision ? seq + 1 : seq);
     if (seq - height() <= AHEAD_MAX) {
       Deque<BufferedMessage> queue = buffered.get(from);
-      if (message instanceof PeerMessage.Propose) { // large: keep only one per height
+      // Proposals are large, so keep only the newest for each height.
+      if (message instanceof PeerMessage.Propose) {
         queue.removeIf(e -> e.message() instanceof PeerMessage.Propose && seq(e.message()) == seq);
       }
       queue.addLast(new BufferedMessage(from, message));
@@ -445,12 +439,11 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     return turnsMissed[member] > 1 && turnsMissed[member] % FULL_TIME_EVERY != 0;
   }
 
-  /** Records the removed members. Their messages are ignored, so they count as absent leaders. */
+  /** Records the members that were removed on chain. They count as absent when they should lead. */
   void onRemoved(Set<Integer> members) {
     removed = Set.copyOf(members);
   }
 
-  /** Records that a message from this member has arrived. */
   void recordActivity(int member) {
     activeThisPeriod[member] = true;
   }
@@ -556,7 +549,6 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     return rules.objection(outcome, observations, chainTimeS);
   }
 
-  /** Records that the report of this height is on chain. */
   void onReported(long seq) {
     decided.reported(seq);
   }

@@ -31,7 +31,7 @@ public final class CommitteeMember {
   private final Timings timings;
   private Set<Integer> removed = Set.of();
 
-  /** The EIP-712 domains of the two contracts whose messages are signed here. */
+  /** The EIP-712 domains for signing consensus messages and for signing reports. */
   public record Domains(Eip712Domain oracleCommittee, Eip712Domain settlement) {}
 
   /** The external dependencies that the state machine calls synchronously. */
@@ -258,7 +258,9 @@ public final class CommitteeMember {
     observations.forget(jobId);
   }
 
-  /** Appends effects to {@code out} and notifies the components of decisions and new agreements. */
+  /**
+   * Appends effects to {@code out}, and passes decisions and newly agreed jobs to the components.
+   */
   private void collectEffects(List<Effect> out, List<Effect> effects) {
     for (Effect effect : effects) {
       out.add(effect);
@@ -293,7 +295,7 @@ public final class CommitteeMember {
     return log.round();
   }
 
-  /** Whether the store rollback check has finished. Until then this node signs no vote. */
+  /** Whether the startup check for an outdated database has finished. No vote is signed before. */
   public boolean recalled() {
     return rollbackCheck.isFinished();
   }

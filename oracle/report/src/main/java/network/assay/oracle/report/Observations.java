@@ -18,9 +18,10 @@ import network.assay.contracts.protocol.consensus.ObservationCommit;
 import network.assay.contracts.protocol.consensus.ObservationList;
 
 /**
- * The observations of all undecided jobs. Sends commitments, reveals once 2f+1 members have
- * committed, and resends until the job is decided. Requests a new observation if the oracles cannot
- * agree.
+ * Tracks the oracles' observations (their individual verdicts) of all undecided jobs. This node
+ * first sends a hash commitment to its observation, reveals the observation once 2f+1 members have
+ * committed, and resends both until the job is decided. It requests a new observation if the
+ * oracles cannot agree.
  */
 public final class Observations {
   /**
@@ -30,8 +31,8 @@ public final class Observations {
   public static final int JOBS_MAX = 20_000;
 
   /**
-   * Maximum resends skipped for a job while the committee is busy, if this node cannot propose the
-   * job. Delays double, so the job waits 1+2+4 = 7 times the initial delay.
+   * The most resends of a job that are skipped under load, if this node cannot propose the job.
+   * Delays double, so the job waits 1+2+4 = 7 times the initial delay.
    */
   private static final int SKIPPED_RESENDS_MAX = 2;
 
@@ -251,7 +252,6 @@ public final class Observations {
     }
   }
 
-  /** Handles the timeout of an attempt. */
   public List<Effect> onAttemptTimer(long jobId, long attempt) {
     jobs.find(jobId)
         .filter(job -> job.attempt() == attempt)
@@ -359,7 +359,7 @@ public final class Observations {
     }
   }
 
-  /** Broadcasts due commitments. This node counts its own only after signing and emitting them. */
+  /** Broadcasts the due commitments, and only then counts this node's towards the quorum. */
   private void broadcastCommitments() {
     boolean sent = false;
     while (commits.isDue()) {
@@ -449,7 +449,6 @@ public final class Observations {
     }
   }
 
-  /** Drops a job that no longer needs a verdict. */
   public void forget(long jobId) {
     jobs.forget(jobId);
   }

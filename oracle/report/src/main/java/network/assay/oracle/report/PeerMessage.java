@@ -31,8 +31,8 @@ public sealed interface PeerMessage
         PeerMessage.Recalled,
         Decision {
   /**
-   * Limit on signed-list entries in one message: 256 verdicts observed by 13 oracles. Larger
-   * committees decide fewer verdicts per height.
+   * Limit on commitments or observations in one message: 256 verdicts observed by 13 oracles.
+   * Larger committees decide fewer verdicts per height.
    */
   int ENTRIES_MAX = PackedVerdict.COUNT_MAX * 13;
 
@@ -121,7 +121,7 @@ public sealed interface PeerMessage
     }
   }
 
-  /** One oracle's signature of the Report that follows from the decision of {@code seq}. */
+  /** One oracle's signature of the report for the decided height {@code seq}. */
   record ReportShare(long epoch, long seq, Signature signature) implements PeerMessage {}
 
   private static <T> List<T> bounded(String what, int minSize, List<T> list) {

@@ -19,12 +19,11 @@ public interface SignOnce {
   @CheckReturnValue
   Claim claim(long epoch, long seq, Bytes32 digest);
 
-  /** The result of a claim. */
   sealed interface Claim {}
 
-  /** This digest, and no other, may be signed. */
+  /** The claim succeeded: the digest may be signed at this height. */
   record Granted() implements Claim {}
 
-  /** Another digest was claimed before. */
+  /** The claim failed, because another digest was claimed for this height before. */
   record Refused(Bytes32 claimedBefore) implements Claim {}
 }

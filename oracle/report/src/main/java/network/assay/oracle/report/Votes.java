@@ -14,8 +14,8 @@ import network.assay.contracts.protocol.TypedStruct;
  */
 final class Votes<T extends TypedStruct> {
   /**
-   * Rounds kept per member. Honest members are rarely more than a few rounds apart, and later
-   * rounds compensate for evicted votes.
+   * Rounds kept per member. Honest members are rarely more than a few rounds apart, and if an
+   * evicted vote is needed, a later round decides instead.
    */
   static final int ROUNDS_MAX = 8;
 

@@ -32,10 +32,9 @@ import picocli.CommandLine.Command;
     })
 public final class OracleToolsCommand {
 
-  /** Runs with these arguments and returns the exit code. */
   public static int execute(PrintWriter out, PrintWriter err, String... args) {
     if (args.length > 0 && args[0].equals("verify")) {
-      // Building the attest commands would load classes that a receipt does not need.
+      // Run verify alone, to avoid loading the classes of the other subcommands.
       return CommandLines.of(new VerifyCommand())
           .setCommandName("assay verify")
           .setOut(out)
@@ -56,9 +55,9 @@ public final class OracleToolsCommand {
   public static void main(String[] args) {
     // These commands have no log, so hide SLF4J's warning about the missing provider.
     System.setProperty("slf4j.internal.verbosity", "ERROR");
-    // No option has one of these types, and picocli would load their classes.
+    // Skip picocli's converters for these types: no option needs them, and they load slowly.
     System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
-    // This starts the logging library, which an offline check does not need.
+    // Only online checks resume searches, because that call also starts the logging library.
     if (Arrays.stream(args).anyMatch(arg -> arg.startsWith("--rpc") || arg.equals("--on-chain"))) {
       CacheFiles.resumeSearches();
     }

@@ -58,9 +58,7 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * {@code assay verify receipt.json}: exit 0 accepted, 1 rejected, 2 undecided, 3 unusable input.
- */
+/** Verifies receipts. Exits with 0 if accepted, 1 if rejected, 2 if undecided, 3 if unusable. */
 @Command(
     name = "verify",
     mixinStandardHelpOptions = true,
@@ -93,7 +91,7 @@ final class VerifyCommand implements Callable<Integer> {
   private static final List<Integer> WORST_FIRST = List.of(1, 3, 2, 0);
 
   /**
-   * The trust anchors and RPC endpoints that the user gave.
+   * The committee, address book and RPC endpoints that the user trusts.
    *
    * @param endpoints empty for an offline check
    */
@@ -285,7 +283,7 @@ final class VerifyCommand implements Callable<Integer> {
         digest, described.map(NetworkDescription::deployment).or(() -> named), endpoints);
   }
 
-  /** Validates the URLs early, or a typo would exit with the code of a rejected receipt. */
+  /** Validates the URLs early, so that a typo does not exit with the code for a rejection. */
   private static void requireUsable(List<URI> endpoints) {
     try {
       if (!endpoints.isEmpty()) {
@@ -414,7 +412,7 @@ final class VerifyCommand implements Callable<Integer> {
         .findFirst();
   }
 
-  /** Returns the proven job state. Offline that is at most REPORTED; more needs the chain. */
+  /** Returns the job state that the checks prove. Offline checks prove at most REPORTED. */
   private static String claim(ReceiptVerdict offline, Optional<ChainFindings> chain) {
     if (!offline.accepted()) {
       return "NOTHING";
@@ -438,7 +436,10 @@ final class VerifyCommand implements Callable<Integer> {
         + leaf.policy();
   }
 
-  /** Describes the basis of a container's verdict, unless it is the consumer's acceptance. */
+  /**
+   * Says why a container job was paid without a re-run. Empty if the consumer accepted the result,
+   * or if the oracles re-ran the job.
+   */
   private static Optional<String> notRerun(Receipt receipt) {
     JobSpec job = JobSpec.parse(receipt.authenticated().spec().getBytes(StandardCharsets.UTF_8));
     if (job.isAttestedContainer()) {

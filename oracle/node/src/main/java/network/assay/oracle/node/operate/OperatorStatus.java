@@ -17,9 +17,9 @@ import network.assay.oracle.node.metrics.Metrics;
  * @param gas empty until the chain has been read, as are stake and appeals
  * @param appeals the appeals that wait for this key's vote, most urgent first
  * @param models the models for inference audits; empty if inference is not configured
- * @param credit the operator's vault credit, which its pay is added to, in token base units
+ * @param credit the operator's withdrawable balance, including pay, in token base units
  * @param auditBacklog responses that wait for their re-run; empty if inference is not configured
- * @param auditWaits the number of waiting windows by cause; empty if inference is not configured
+ * @param auditWaits batches of responses whose audit waits, by cause; empty without inference
  * @param questions the counts of contracts' questions; empty if inference is not configured
  */
 public record OperatorStatus(
@@ -45,7 +45,7 @@ public record OperatorStatus(
     Optional<Questions> questions) {
 
   /**
-   * Counts of contracts' questions. All but {@code open} count from the node's start.
+   * Counts of the questions that contracts asked a model. All but {@code open} start at startup.
    *
    * @param delivered answers that this oracle sent to the chain in its turn
    * @param refused questions that this oracle cannot answer
@@ -128,7 +128,7 @@ public record OperatorStatus(
   /**
    * The state of the protection against signing two reports for one height.
    *
-   * @param contradictions equivocations seen from this key; any means that a second process uses it
+   * @param contradictions conflicting signatures seen from this key, a sign of a second process
    */
   public record SignOnce(
       long reportsSigned, long lastEpoch, long lastHeight, long contradictions, String alarm) {}

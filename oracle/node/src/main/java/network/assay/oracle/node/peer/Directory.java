@@ -9,7 +9,8 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 
 /**
- * Maps TLS pins to oracles, for all committees that this node has read from the chain. Thread-safe.
+ * Maps TLS pins (hashes of TLS keys) to oracles, for all committees that this node has read from
+ * the chain. Thread-safe.
  */
 public final class Directory {
   private final Map<Bytes32, Address> byPin = new ConcurrentHashMap<>();
@@ -17,8 +18,8 @@ public final class Directory {
   private volatile Set<Address> removed = Set.of();
 
   /**
-   * Sets all keys that were removed on chain. No connection is authenticated as one of them any
-   * more, and other keys may reuse their pins.
+   * Sets the oracle keys that were removed on chain. Those oracles can no longer authenticate, and
+   * other oracles may reuse their TLS pins.
    */
   public void removed(Set<Address> keys) {
     removed = keys;
@@ -48,7 +49,6 @@ public final class Directory {
     return byPin.containsKey(pin);
   }
 
-  /** Whether a pin of this oracle is known. */
   boolean knows(Address oracle) {
     return pinsOf.containsKey(oracle);
   }

@@ -15,10 +15,10 @@ final class OutQueue {
   static final int MESSAGES_MAX = 4_096;
   static final long BYTES_MAX = 32L * 1024 * 1024;
 
-  /** Enough messages in flight to fill a slow link. A peer responds only after its commit. */
+  /** Enough messages in flight to fill a slow link, as a peer responds only after a disk write. */
   private static final int UNDER_WAY_MAX = 32;
 
-  /** Kept low, so that a node with slow peers sends larger batches instead of more. */
+  /** Kept low, so that a node with slow peers sends fewer and larger batches. */
   private static final int OBSERVATIONS_UNDER_WAY_MAX = 2;
 
   /** A FIFO queue for one priority, with a limit on the messages in flight. */
@@ -40,7 +40,7 @@ final class OutQueue {
   private final Lane evidence = new Lane(UNDER_WAY_MAX);
   private final Lane observations = new Lane(OBSERVATIONS_UNDER_WAY_MAX);
 
-  /** Most urgent first. Observations come last, as they are resent until their job is decided. */
+  /** The queues by priority. Observations come last, because they are resent if they are lost. */
   private final List<Lane> lanes = List.of(agreement, evidence, observations);
 
   private final Runnable onDrop;
@@ -61,7 +61,7 @@ final class OutQueue {
     };
   }
 
-  /** Queues a message. If the queue is full, the oldest of the lowest priority is dropped. */
+  /** Queues a message. If the queue is full, the oldest lowest-priority message is dropped. */
   synchronized void add(PeerMessage message) {
     lane(message).messages.addLast(message);
     count(message, 1);

@@ -85,7 +85,7 @@ final class PeerLink implements AutoCloseable {
     }
   }
 
-  /** Reconnects when the peer has called this node, as gRPC may back off for two minutes. */
+  /** Reconnects after a call from the peer, since gRPC's own backoff can last two minutes. */
   void heard() {
     long nowMs = EventLoop.monotonicMs();
     if (!ready && nowMs - heardMs >= HEARD_MS_MIN) {
@@ -156,7 +156,8 @@ final class PeerLink implements AutoCloseable {
         Thread.currentThread().interrupt();
         return;
       } catch (RuntimeException | Error e) {
-        failed = true; // Counted in the next iteration, as even that may fail without memory.
+        // Count the failure in the next iteration, because counting can itself run out of memory.
+        failed = true;
       }
     }
   }
@@ -219,7 +220,7 @@ final class PeerLink implements AutoCloseable {
         case UNAVAILABLE, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, CANCELLED -> again();
         default -> {
           if (status.getCause() instanceof Error || status.getCause() instanceof IOException) {
-            again(); // A local failure: a rejection by the peer has no cause.
+            again(); // Retry this local failure. A rejection by the peer would carry no cause.
             return;
           }
           metrics.count("peer_messages_refused");

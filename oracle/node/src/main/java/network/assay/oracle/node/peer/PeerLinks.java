@@ -31,7 +31,7 @@ import network.assay.oracle.report.Decision;
 /** The outgoing connections to other oracles, by address. Sends never block, but queries do. */
 public final class PeerLinks
     implements PeerOut, BundleSource, CommitteeManager.DecisionSource, AutoCloseable {
-  /** Where a peer listens. */
+  /** The host and port on which a peer listens. */
   public record Endpoint(String host, int port) {}
 
   /**
@@ -54,7 +54,6 @@ public final class PeerLinks
   private Map<Address, Endpoint> endpoints = Map.of();
   private boolean closed;
 
-  /** Creates an instance without connections. */
   public PeerLinks(
       PeerTransport transport,
       Directory directory,
@@ -126,7 +125,6 @@ public final class PeerLinks
     }
   }
 
-  /** Where the peers listen now. */
   public synchronized Map<Address, Endpoint> endpoints() {
     return Map.copyOf(endpoints);
   }
@@ -143,7 +141,7 @@ public final class PeerLinks
     return new PeerLink(oracle, channel, metrics, onConnected);
   }
 
-  /** Whether the pin is the oracle's. Another key at its endpoint counts as the oracle's fault. */
+  /** Returns whether the TLS pin belongs to the oracle, and counts a mismatch as its fault. */
   private boolean shows(Address oracle, Bytes32 pin) {
     boolean own = directory.isPinOf(oracle, pin);
     if (!own && directory.knows(oracle)) {
@@ -162,7 +160,6 @@ public final class PeerLinks
     to(oracle).ifPresent(PeerLink::heard);
   }
 
-  /** Returns the number of connected peers. */
   public int connected() {
     return (int) links.values().stream().filter(PeerLink::connected).count();
   }
@@ -207,7 +204,7 @@ public final class PeerLinks
     return keepUp >= committee.quorum() - 1;
   }
 
-  /** The live connection to a peer, for services besides consensus. */
+  /** Returns the channel to a connected peer, for services other than consensus. */
   public Optional<Channel> channel(Address oracle) {
     return to(oracle).filter(PeerLink::connected).map(PeerLink::channel);
   }
@@ -244,7 +241,6 @@ public final class PeerLinks
     return Optional.empty();
   }
 
-  /** Reads a stored decision's bytes. */
   static network.assay.contracts.wire.Decision parse(byte[] stored) {
     try {
       return network.assay.contracts.wire.Decision.parseFrom(stored);

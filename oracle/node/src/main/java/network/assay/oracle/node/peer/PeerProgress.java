@@ -30,7 +30,7 @@ public final class PeerProgress {
 
   private static final Sighting NEVER = new Sighting(0, 0, 0);
 
-  /** Bounded, because only oracles that are registered on chain pass authentication. */
+  /** The map's size is bounded, because only oracles registered on chain can authenticate. */
   private final Map<Address, Sighting> seen = new ConcurrentHashMap<>();
 
   private final Consumer<Address> listener;

@@ -23,12 +23,12 @@ public final class PinnedTls implements PeerTransport {
   /** The limit on pending peer handshakes: several times the size of the largest committee. */
   static final int PEERS_WAITING_MAX = 256;
 
-  /** The limit on pending handshakes, of about 30 KiB each, for agents that reconnect at once. */
+  /** The limit on pending agent handshakes, which take about 30 KiB each. */
   private static final int AGENTS_WAITING_MAX = 1_024;
 
   /**
-   * The flow-control window, equal to a link's bytes in flight. Without a fixed value gRPC tunes it
-   * with pings, which double the packets per vote.
+   * The HTTP/2 flow-control window, equal to {@code PeerLink}'s limit on bytes in flight. Without a
+   * fixed value, gRPC tunes the window with pings, which double the packets per vote.
    */
   private static final int WINDOW_BYTES = 1024 * 1024;
 

@@ -26,7 +26,7 @@ final class SenderInterceptor implements ServerInterceptor {
   /** The oracle whose TLS key authenticated the current call. */
   static final Context.Key<Address> SENDER = Context.key("assay-oracle");
 
-  /** Twice the number of messages and queries that an honest peer has in flight. */
+  /** The limit on one peer's concurrent calls. */
   private static final int CALLS_MAX = 64;
 
   private final Directory directory;

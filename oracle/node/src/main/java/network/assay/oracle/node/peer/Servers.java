@@ -23,7 +23,7 @@ import network.assay.oracle.node.metrics.Metrics;
 
 /** The two gRPC servers: the public ingress, and one that only oracles can use. */
 public final class Servers implements AutoCloseable {
-  /** The size limit for untrusted messages. It fits an opening of 124 rows, or a chunk. */
+  /** The size limit for messages on the public port. It fits the largest opening, of 1 MiB. */
   static final int INGRESS_BYTES_MAX = 1024 * 1024 + 64 * 1024;
 
   private final Server ingress;
@@ -112,11 +112,15 @@ public final class Servers implements AutoCloseable {
         service, new SenderInterceptor(directory, metrics, sight), PeerPin.interceptor());
   }
 
-  /** Services on the ingress port. The service for programs is also on the peer port. */
+  /**
+   * The services that transfer evidence on the public port.
+   *
+   * @param programs handles the files of re-run programs, and is also served on the peer port
+   */
   public record EvidenceServices(
       BindableService disputes, Optional<? extends BindableService> programs) {}
 
-  /** A further service for each port, whose messages have up to {@code bytesMax} bytes. */
+  /** The inference audit services of both ports, whose messages can have {@code bytesMax} bytes. */
   public record LargeServices(BindableService ingress, BindableService peers, int bytesMax) {
     private void addToIngress(ServerBuilder<?> server, Metrics metrics) {
       server
@@ -129,7 +133,7 @@ public final class Servers implements AutoCloseable {
     }
   }
 
-  /** Limits GetAudits separately, so that its large unread responses cannot block openings. */
+  /** Gives GetAudits its own call limit, so that slow readers cannot block evidence uploads. */
   private record AuditLimits(CallLimit queries, FairCalls others) implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(

@@ -62,7 +62,8 @@ final class UnreadableMessageCounter extends ServerStreamTracer.Factory {
       boolean unreadable =
           switch (status.getCode()) {
             case RESOURCE_EXHAUSTED, INTERNAL -> !answered;
-            // A parser failure. The service may have responded since, to a call without a message.
+            // The message could not be parsed. Ignore `answered` here: the service may have
+            // responded afterwards, to what it saw as a call without a message.
             case UNKNOWN -> status.getCause() instanceof StatusRuntimeException;
             default -> false;
           };

@@ -44,7 +44,7 @@ final class PeerChecks {
     this.self = self;
   }
 
-  /** Connects to every member's address. */
+  /** Runs all peer checks, which includes connecting to every member. */
   List<Finding> all(NodeCertificate own) {
     List<Finding> found = new ArrayList<>(List.of(description()));
     configured().ifPresent(found::add);

@@ -39,13 +39,13 @@ public final class Preflight {
     this.config = config;
   }
 
-  /** Runs all checks. */
   public static List<Finding> all(OracleConfig config) {
     return new Preflight(config, false).run(true);
   }
 
   /**
-   * Runs the checks except those of the RPC plan and of the peers, which may be starting too.
+   * Runs the checks that precede a start. It does not test the RPC provider's limits or the models,
+   * and does not connect to the peers, which may be starting too.
    *
    * @param fileIsNewest whether the operator confirms having sent the transactions that the
    *     database lacks
@@ -163,7 +163,7 @@ public final class Preflight {
     }
   }
 
-  /** An endpoint's error must not let a node start whose signing history is unchecked. */
+  /** Reports an RPC failure, which is fatal if the signing history has not been checked yet. */
   private Finding interrupted(RuntimeException cause) {
     return found.stream().anyMatch(one -> one.check().equals(SigningHistory.FILE))
         ? Finding.look(

@@ -17,13 +17,13 @@ import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.preflight.Finding;
 
-/** Checks the contracts' code, and the key's seat, TLS pin, stake and gas balance on chain. */
+/** Checks the contracts' code, and the oracle's membership, TLS pin, stake and gas balance. */
 final class SeatChecks {
   private static final String SEAT = "seat";
   private static final String STAKE = "stake";
   private static final String NEW_KEY = "create a new key with assay oracle init";
 
-  /** Approximates a small report's gas by this many storage slots, as none exists to estimate. */
+  /** A small report's gas is approximated as the cost of writing this many storage slots. */
   private static final long REPORT_SLOTS = 8;
 
   private static final long REPORTS_WANTED = 100;

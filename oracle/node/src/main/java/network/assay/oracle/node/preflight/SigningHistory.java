@@ -39,10 +39,10 @@ public final class SigningHistory {
   private static final Logger LOG = LoggerFactory.getLogger(SigningHistory.class);
 
   /**
-   * What a database holds.
+   * The signing history in a database.
    *
-   * @param hasRun whether a node has started on it; other commands create empty ones
-   * @param nextNonce the key's next nonce, or -1 if it has none of the key's transactions
+   * @param hasRun whether a node has started on this database; other commands create empty ones
+   * @param nextNonce the key's next nonce, or -1 if the database has none of the key's transactions
    */
   private record Stored(boolean hasRun, long nextNonce) {}
 
@@ -63,7 +63,10 @@ public final class SigningHistory {
     this.key = key;
   }
 
-  /** Leaves a marker beside the key, because most signatures never reach the chain. */
+  /**
+   * Writes a marker file beside the key file to record that the key has run a node. The chain alone
+   * may not show this, because most signatures never reach it.
+   */
   public static void markUsed(OracleConfig config, Address key) {
     Path marker = marker(config, ConfiguredFiles.deployment(config), key);
     try {
@@ -114,7 +117,7 @@ public final class SigningHistory {
         "check rpcUrls, and try again");
   }
 
-  /** With another payer, the node sends nothing from its key. */
+  /** Whether another account pays for reports, so that the oracle key sends no transactions. */
   private boolean hasOtherPayer() {
     return config.payer().filter(payer -> !payer.address().equals(key)).isPresent();
   }
@@ -125,7 +128,10 @@ public final class SigningHistory {
         : contracts.rpc().read("the key's transactions", node -> node.nonceLatest(key.hex()));
   }
 
-  /** A key that was never in a committee has signed nothing that it could contradict. */
+  /**
+   * Looks for signs that the key has run a node before. A key that was never in a committee is
+   * safe, because it has signed nothing that it could contradict.
+   */
   private Optional<Finding> earlierUse() {
     boolean wasSeated = false;
     for (long epoch = read(OracleCommitteeAbi.currentEpoch()); epoch > 0; epoch--) {
@@ -145,7 +151,7 @@ public final class SigningHistory {
     if (new KeyUseMark(contracts, key).exists()) {
       return Optional.of(lost("has run a node, as the chain shows"));
     }
-    // A key that is its own operator sends transactions to stake, before its first start.
+    // An oracle key that is also the operator's key sends staking transactions before any start.
     return transactions() > 0 && !contracts.oracleStake().bond(key).operator().equals(key)
         ? Optional.of(unlessConfirmed(lost("has sent transactions")))
         : Optional.empty();

@@ -19,7 +19,7 @@ import org.springframework.web.context.request.async.AsyncRequestTimeoutExceptio
 import org.springframework.web.method.annotation.MethodArgumentTypeMismatchException;
 import org.springframework.web.servlet.NoHandlerFoundException;
 
-/** Maps exceptions to RFC 9457 problem JSON with a {@code reason}, like the coordinator's. */
+/** Maps exceptions to RFC 9457 problem responses with an additional {@code reason} field. */
 @RestControllerAdvice
 public class ProblemHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ProblemHandler.class);
@@ -34,7 +34,7 @@ public class ProblemHandler {
     return answer(503, "CHAIN_UNAVAILABLE", String.valueOf(e.getMessage()));
   }
 
-  /** The cause may name the operator's RPC endpoint, so it is only logged. */
+  /** Responds with 503. The cause is only logged, as it may name the operator's RPC endpoint. */
   @ExceptionHandler
   ResponseEntity<Problem> rpc(RpcException e) {
     LOG.debug("A request needed the chain: {}", e.getMessage());

@@ -8,7 +8,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
-/** {@code /v1}: jobs, reports and committees, as docs/reference/oracle-api.md says. */
+/** Serves jobs, reports and committees under {@code /v1} (docs/reference/oracle-api.md). */
 @RestController
 public class ReadController {
   private static final int REPORTS_MAX = 50;

@@ -22,7 +22,7 @@ public final class Responses {
     }
   }
 
-  /** A verdict as a report carries it. */
+  /** A job's verdict, with the provider's total pay and the hash of the result. */
   public record Verdict(String code, String paid, Bytes32 resultHash) {}
 
   /** How one oracle's observation of a job compares with the committee's decision. */
@@ -40,7 +40,7 @@ public final class Responses {
   public record Observed(Optional<Address> oracle, long attempt, View view) {}
 
   /**
-   * A job's position in its height.
+   * The consensus decision that contains a job, and the job's index in it.
    *
    * @param round the consensus round in which 2f+1 oracles agreed, counted from 0
    * @param agreedBy the oracles whose COMMIT votes prove the decision
@@ -90,7 +90,7 @@ public final class Responses {
   /** One job of a report. */
   public record Entry(String jobId, Verdict verdict, Bytes32 leafHash) {}
 
-  /** A decided height and the report that follows from it. */
+  /** The report that the committee decided at one consensus height. */
   public record Report(
       long epoch,
       long height,

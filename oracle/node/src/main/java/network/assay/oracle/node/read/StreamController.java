@@ -28,7 +28,7 @@ public class StreamController {
   /** The number of idle polls after which a keep-alive comment is sent, for proxies. */
   private static final int QUIET_LOOKS = 20;
 
-  /** The limit on unmined reports that a stream tracks. Older ones get no on-chain event. */
+  /** The most unmined reports that a stream tracks. Older reports get no "on-chain" event. */
   private static final int AWAITED_MAX = 1_000;
 
   private final ReadService records;
@@ -40,9 +40,9 @@ public class StreamController {
   }
 
   /**
-   * Server-sent events: {@code report} for each decided height, its id EPOCH/HEIGHT; {@code
-   * on-chain} {epoch, height, place} once its transaction is mined. A client that reconnects with
-   * Last-Event-ID resumes after it.
+   * Opens a stream of server-sent events. Each decided height gives a {@code report} event with the
+   * id EPOCH/HEIGHT, and an {@code on-chain} event once its transaction is mined. A client that
+   * reconnects with Last-Event-ID resumes after that report.
    */
   @Operation(
       summary = "Server-sent events: report for each decided height, and on-chain once it is mined")

@@ -56,7 +56,7 @@ public final class CaseStore {
   private static final String COLUMNS =
       "job_id, epoch, phase, note, bundle_hash, attempt, verdict, leaf, findings, seq, closed";
 
-  /** The upsert of a job. A row without a seq does not clear last_seq, the last deciding height. */
+  /** Upserts a job. A null seq keeps last_seq, the height of the job's latest decision. */
   private static final String PUT =
       "INSERT INTO job("
           + COLUMNS
@@ -69,7 +69,6 @@ public final class CaseStore {
 
   private CaseStore() {}
 
-  /** Inserts or replaces a job's row. */
   public static void put(Connection tx, CaseRow row, long changedAtS) {
     sql(
             tx,
@@ -200,7 +199,6 @@ public final class CaseStore {
         .single();
   }
 
-  /** Returns the rows of all jobs that are not closed. */
   public static List<CaseRow> open(Connection tx) {
     return sql(tx, "SELECT " + COLUMNS + " FROM job WHERE closed=0 ORDER BY job_id")
         .query((row, _) -> read(row))

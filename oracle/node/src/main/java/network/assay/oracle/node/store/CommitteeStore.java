@@ -25,7 +25,7 @@ public final class CommitteeStore {
   private static final String VOTE = "VOTE";
   private static final String SELECT = "SELECT epoch, seq, message, reported FROM decision ";
 
-  /** A decided height. */
+  /** A height's encoded decision, and whether its report is final on chain. */
   public record StoredDecision(long epoch, long seq, byte[] message, boolean reported) {}
 
   private CommitteeStore() {}
@@ -100,7 +100,10 @@ public final class CommitteeStore {
         .list();
   }
 
-  /** Claims (epoch, seq) for a report digest, and returns the digest of the first claim. */
+  /**
+   * Records that this node signs this report digest at this height, unless a digest is already
+   * recorded. Returns the recorded digest.
+   */
   public static Bytes32 claim(Connection tx, long epoch, long seq, Bytes32 digest) {
     sql(tx, "INSERT INTO report_claim VALUES(?,?,?) ON CONFLICT DO NOTHING", epoch, seq, digest)
         .update();
@@ -162,15 +165,15 @@ public final class CommitteeStore {
   }
 
   /**
-   * A summary of the reports that this node has signed.
+   * A summary of this node's signed reports. The epoch and height are those of the newest.
    *
    * @param claims the number of heights whose report this node signed
    */
   public record SignOnceState(long claims, long epoch, long height, long contradictions) {}
 
   /**
-   * Returns the newest claim and the number of equivocations seen from this node's own key. Any
-   * equivocation means that another process uses the key.
+   * Returns the newest signed height and the number of conflicting signatures seen from this node's
+   * own key. Any such conflict means that another process uses the key.
    */
   public static SignOnceState signOnce(Connection tx, Address self) {
     record Newest(long epoch, long seq) {}
@@ -196,7 +199,6 @@ public final class CommitteeStore {
     sql(tx, "UPDATE decision SET reported=1 WHERE epoch=? AND seq=?", epoch, seq).update();
   }
 
-  /** A height of an epoch's log. */
   public record Height(long epoch, long seq) {}
 
   /** Decided heights whose report is not known to be on chain. */
@@ -206,7 +208,7 @@ public final class CommitteeStore {
         .list();
   }
 
-  /** Returns the decisions needed after a restart, in order: the newest and all unreported. */
+  /** Returns the latest {@code newest} decisions and all unreported ones, oldest first. */
   public static List<StoredDecision> toGoOnWith(Connection tx, long epoch, int newest) {
     return sql(
             tx,

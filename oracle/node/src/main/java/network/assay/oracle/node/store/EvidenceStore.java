@@ -83,7 +83,7 @@ public final class EvidenceStore {
         .optional();
   }
 
-  /** Stores a draw seed and returns it. An earlier seed wins, as its commitment may be public. */
+  /** Stores and returns a sample seed. An existing seed is kept: its hash may be published. */
   public static Bytes32 seed(Connection tx, long jobId, Bytes32 bundleHash, Bytes32 fresh) {
     sql(tx, "INSERT INTO draw_seed VALUES(?,?,?) ON CONFLICT DO NOTHING", jobId, bundleHash, fresh)
         .update();
@@ -177,7 +177,7 @@ public final class EvidenceStore {
         .optional();
   }
 
-  /** Stores a batch, unless (job, seq) has one. Later batches are compared with the first. */
+  /** Stores a telemetry batch, unless the job already has a batch with this sequence number. */
   public static void putBatch(
       Connection tx, long jobId, long seq, Bytes32 digest, StoredStruct batch, long atS) {
     sql(
@@ -253,7 +253,7 @@ public final class EvidenceStore {
 
   /**
    * Deletes the evidence of the oldest jobs that were closed in this period. A job's row and its
-   * acknowledgement stay, so the node never signs for it again.
+   * acknowledgement stay, so the node never signs for that job again.
    *
    * @return when each of these jobs was closed, oldest first
    */
@@ -275,7 +275,7 @@ public final class EvidenceStore {
     return jobs.stream().map(Closed::atS).toList();
   }
 
-  /** Deletes the peers' observations of the oldest heights, and returns their number. */
+  /** Prunes the peers' observations of the oldest heights. Returns the number of heights. */
   public static int forgetSeen(Connection tx, long beforeS, int heightsMax) {
     String oldest = "(SELECT epoch, seq FROM seen ORDER BY epoch, seq LIMIT ?)";
     return sql(

@@ -99,7 +99,7 @@ public final class Schema {
             epoch INTEGER NOT NULL, seq INTEGER NOT NULL, at_s INTEGER NOT NULL, bytes BLOB NOT NULL, PRIMARY KEY(epoch, seq)
           ) STRICT\
           """,
-          // The list entries and their Merkle paths, as the signed words contain only the root.
+          // The conflicting observations and their Merkle paths. The signed data holds only a root.
           "ALTER TABLE equivocation ADD COLUMN first_shown BLOB NOT NULL DEFAULT x''",
           "ALTER TABLE equivocation ADD COLUMN second_shown BLOB NOT NULL DEFAULT x''",
           // Lets a decision delete its votes without scanning the epoch's observations.
@@ -117,7 +117,7 @@ public final class Schema {
           "CREATE INDEX telemetry_nonce_stored ON telemetry_nonce(stored_at_s)",
           // Removes duplicates: decisions are stored in their own table.
           "DELETE FROM committee_record WHERE kind = 'DECIDED'",
-          // The last height that decided a job. In contrast, seq is the height of its report.
+          // The height of the job's latest decision. Unlike seq, this column is never cleared.
           "ALTER TABLE job ADD COLUMN last_seq INTEGER",
           "UPDATE job SET last_seq = seq",
           // Rebuilds the job table with the job number as its primary key.
@@ -135,9 +135,9 @@ public final class Schema {
           "DROP TABLE job",
           "ALTER TABLE numbered_job RENAME TO job",
           "CREATE INDEX job_open ON job(closed, changed_at_s)",
-          // Not worth its writes: the table is small, and is read in this order only at startup.
+          // This index only slows writes: the table is small, and is read in order only at startup.
           "DROP INDEX committee_record_epoch",
-          // The part of a sample's opening window that has passed.
+          // The seconds that this node has already waited for the device to open this sample.
           "ALTER TABLE draw_reveal ADD COLUMN waited_s INTEGER NOT NULL DEFAULT 0",
           // When this node revealed its own sample, by its own clock.
           "ALTER TABLE draw_reveal ADD COLUMN revealed_at_s INTEGER NOT NULL DEFAULT 0");

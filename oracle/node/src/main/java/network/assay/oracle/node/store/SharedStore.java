@@ -189,7 +189,7 @@ public final class SharedStore implements Store {
         tx -> sql(tx, "SELECT to_regclass(?) IS NOT NULL", name).query(Boolean.class).single());
   }
 
-  /** Renews the lease only while the condition holds, so that a hung node yields it. */
+  /** Sets a condition for renewing the lease, so that a hung node loses the lease. */
   public void holdWhile(BooleanSupplier condition) {
     alive = condition;
   }

@@ -80,7 +80,7 @@ public final class OtlpSpans implements JobSpans, AutoCloseable {
     this.tracer = sdk.get("network.assay.oracle");
   }
 
-  /** Gives the SDK ids that were set beforehand. This is safe as spans are built one at a time. */
+  /** Supplies preset ids to the SDK. This is safe because spans are built one at a time. */
   private static final class GivenIds implements IdGenerator {
     private String trace = "";
     private String span = "";
@@ -155,7 +155,10 @@ public final class OtlpSpans implements JobSpans, AutoCloseable {
         ids.trace, idOf(jobId, WHOLE, 0), TraceFlags.getSampled(), TraceState.getDefault());
   }
 
-  /** Derives a span id. The parent's omits the time, as its children are exported before it. */
+  /**
+   * Derives a span id. The root span's id omits the start time, because child spans need that id
+   * before the root span is recorded.
+   */
   private String idOf(long jobId, String name, long fromMs) {
     long from = name.equals(WHOLE) ? 0 : fromMs;
     return hex(Keccak.hash(Bytes.start().raw(oracle).u64(jobId).u64(from).utf8(name).toArray()), 8);

@@ -32,8 +32,8 @@ import network.assay.oracle.verify.attest.x509.Cert;
 import network.assay.oracle.verify.attest.x509.VerifyKey;
 
 /**
- * Reads the evidence that a request names, verifies it and applies the policy. It caches the
- * collateral, policies and trusted roots that the requests of a batch share.
+ * Reads the TEE evidence that a request names, verifies it and applies the policy. It caches the
+ * vendor certificates, policies and trusted roots that the requests of a batch share.
  */
 final class Appraiser {
   /** The limit on entries in each cache. */
@@ -46,7 +46,10 @@ final class Appraiser {
   private final Map<Path, PolicyDocument> policies = bounded();
   private final Map<List<Path>, Roots> roots = bounded();
 
-  /** The trust anchors including the user's, and a verifier that trusts the user's EAR keys. */
+  /**
+   * The trusted roots, including those that the user added, and a verifier that accepts attestation
+   * results signed with the user's keys.
+   */
   private record Roots(TrustAnchors anchors, Attestation attestation, int count) {}
 
   private static <K, V> Map<K, V> bounded() {
@@ -62,7 +65,7 @@ final class Appraiser {
     }
   }
 
-  /** Verifies one request under this policy instead of the request's own. */
+  /** Verifies one request with the given policy instead of the policy that the request names. */
   Result appraise(Request request, PolicyDocument policy) {
     Optional<String> family = Optional.empty();
     try {
