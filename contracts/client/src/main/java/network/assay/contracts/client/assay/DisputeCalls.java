@@ -38,7 +38,6 @@ public final class DisputeCalls {
    * @param price the most that a verdict replacing the latest one may pay
    */
   public record Shown(long jobId, JobCard card, JobOutcome outcome, BigInteger price) {
-    /** Creates the data of a fixed-price job. */
     public Shown(long jobId, JobCard card, JobOutcome outcome) {
       this(jobId, card, outcome, card.amount());
     }
@@ -49,7 +48,10 @@ public final class DisputeCalls {
           .map(outcome -> new Shown(jobId, job.card().orElseThrow(), outcome, job.decided()));
     }
 
-    /** Returns the verdict as the court sees it: a paying one is OK only if it paid in full. */
+    /**
+     * Returns the verdict as the DisputeCourt classifies it. OK, PARTIAL and CHECKPOINT count as OK
+     * if the full price was paid, and as PARTIAL otherwise.
+     */
     public VerdictCode verdict() {
       VerdictCode code = VerdictCode.of(outcome.code());
       return switch (code) {
@@ -59,7 +61,7 @@ public final class DisputeCalls {
       };
     }
 
-    /** Encodes the bytes argument: the id, the card, and a JobOutcome or a RateOutcome. */
+    /** ABI-encodes the job's id, record and outcome (a RateOutcome for a metered job). */
     byte[] encoded() {
       AbiWriter out = new AbiWriter().uint(64, jobId);
       Structs.write(out, card);
@@ -77,7 +79,7 @@ public final class DisputeCalls {
     }
   }
 
-  /** An entry of a round: row i, column j. */
+  /** The position of a matrix entry: row i and column j of the product in one round. */
   public record Entry(long round, long i, long j) {}
 
   /**
@@ -101,7 +103,7 @@ public final class DisputeCalls {
     }
   }
 
-  /** Every demand that this job has had. */
+  /** Returns all demands to reveal an entry of this job, including closed demands. */
   public List<Demand> demands(long jobId) {
     int count = reader.read(court, DisputeCourtAbi.disputeOf(jobId)).demands();
     List<Demand> demands = new ArrayList<>();
@@ -146,12 +148,12 @@ public final class DisputeCalls {
     return TxIntent.call(id, court, DisputeCourtAbi.closeSilent(shown.encoded(), number).data());
   }
 
-  /** Returns the bond of a demand that was still open when its dispute ended. Anyone may call. */
+  /** Refunds the bond of a demand that was still open when its dispute ended. Anyone may call. */
   public TxIntent returnBond(String id, Shown shown, int number) {
     return TxIntent.call(id, court, DisputeCourtAbi.returnBond(shown.encoded(), number).data());
   }
 
-  /** Slashes a metered job whose FRAUD verdict is final. Anyone may call. */
+  /** Slashes the provider of a metered job whose FRAUD verdict is final. Anyone may call. */
   public TxIntent slashMetered(String id, Shown shown) {
     return TxIntent.call(id, settlement, SettlementAbi.slashMetered(shown.encoded()).data());
   }
@@ -161,7 +163,7 @@ public final class DisputeCalls {
     return TxIntent.call(id, settlement, SettlementAbi.expireDispute(shown.encoded()).data());
   }
 
-  /** Proves that an entry is wrong. Anyone with its opening may call, and needs no bond. */
+  /** Proves that an entry is wrong. Anyone with its Merkle proofs may call, without a bond. */
   public TxIntent prove(
       String id,
       Shown shown,

@@ -50,7 +50,10 @@ public record FundParams(
         14 * DAY_S);
   }
 
-  /** Returns a warning if a committee that buys from itself would recover all of its fees. */
+  /**
+   * Returns a warning if the oracles' fee share and the rewards add up to 100 % of the fees.
+   * Oracles could then order fake jobs from their own devices at no cost.
+   */
   public static Optional<String> selfDealing(int oracleBps, int emissionBps) {
     int returnedBps = oracleBps + emissionBps;
     return returnedBps < 10_000
@@ -60,7 +63,6 @@ public record FundParams(
                 .formatted(returnedBps / 100));
   }
 
-  /** Returns a copy with the given lengths of the reward epoch and of the veto window. */
   public FundParams withRewardTimes(long weekS, long vetoS) {
     return new FundParams(
         oracleBps,

@@ -56,13 +56,12 @@ public final class GovernanceCalls {
     return new Access(access.immediate(), access.delay());
   }
 
-  /** Whether an account may propose to the timelock. */
   public boolean isProposer(Address account) {
     return reader.read(
         timelock, TimelockControllerAbi.hasRole(GovernanceRole.PROPOSER.id(), account));
   }
 
-  /** Seconds that this rotator's rotations wait. */
+  /** Returns the delay, in seconds, before this account can execute a committee rotation. */
   public long rotationDelayS(Address rotator) {
     long role = GovernanceRole.ROTATOR.number();
     return reader.read(manager, AccessManagerAbi.hasRole(role, rotator)).executionDelay();

@@ -12,7 +12,7 @@ import network.assay.contracts.protocol.JobCard;
 
 /** The calls that the fixed-price market and the metered market have in common. */
 abstract sealed class JobCalls permits MarketCalls, RateCalls {
-  /** Each market supplies the functions of its own ABI. */
+  /** The contract functions that both markets have, each encoded with that market's ABI. */
   record Functions(
       BiFunction<Long, JobCard, Call<Boolean>> isBoundTo,
       LongFunction<Call<Long>> liableUntil,
@@ -30,19 +30,22 @@ abstract sealed class JobCalls permits MarketCalls, RateCalls {
     this.functions = functions;
   }
 
-  /** Whether the card matches the stored hash. A fixed-price job's hash changes once reported. */
+  /**
+   * Whether the job's record matches the hash that the market stores. Always false for a reported
+   * fixed-price job, whose stored hash also covers the outcome.
+   */
   public boolean isBoundTo(long jobId, JobCard card) {
     return readJob(jobId, functions.isBoundTo().apply(jobId, card));
   }
 
-  /** Rebuilds the job's card and outcome, which calls must pass, from the market's logs. */
+  /** Rebuilds the job's record and outcome from the market's logs, for use as call arguments. */
   public JobCardFold shown(long jobId) {
     return shown.of(jobId);
   }
 
   /**
-   * The last second of chain time at which FRAUD is accepted for the job. It is 0 if the job is not
-   * liable, and always on a deployment that has no liability window.
+   * Returns the chain time, inclusive, until which a refunded job can still get the verdict FRAUD.
+   * Returns 0 if the job is not in that period, or the deployment has no such period.
    */
   public long liableUntil(long jobId) {
     return reader.readIfPresent(market, functions.liableUntil().apply(jobId)).orElse(0L);

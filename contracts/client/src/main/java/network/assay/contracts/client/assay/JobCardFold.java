@@ -21,7 +21,6 @@ public final class JobCardFold {
   private boolean refundedFirst;
   private long liableUntil;
 
-  /** Applies the job's next event. */
   public void take(AssayEvent.OfJob event) {
     switch (event) {
       case AssayEvent.JobFunded funded -> {
@@ -73,7 +72,7 @@ public final class JobCardFold {
     }
   }
 
-  /** Returns the job's card, or empty if the job has not been funded. */
+  /** Returns the job's record, or empty if the job has not been funded. */
   public Optional<JobCard> card() {
     return orderHash == null
         ? Optional.empty()
@@ -90,12 +89,14 @@ public final class JobCardFold {
     return moved == null ? amount : moved;
   }
 
-  /** Whether the job was refunded with its lock held, so that a later verdict moves no money. */
+  /**
+   * Whether the job was refunded before a final verdict, with the provider's stake still locked.
+   */
   public boolean refundedFirst() {
     return refundedFirst;
   }
 
-  /** Returns the end of a refunded job's liability window, or 0 if the job is not in one. */
+  /** Returns the time until which a refunded job can still get the verdict FRAUD, or else 0. */
   public long liableUntil() {
     return liableUntil;
   }

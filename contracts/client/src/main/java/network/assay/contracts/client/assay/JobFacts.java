@@ -9,7 +9,7 @@ import network.assay.contracts.protocol.JobState;
  * @param state the current state, including FINAL, which is derived from the time
  * @param deadline the current state's deadline, in seconds of chain time
  * @param epoch the epoch of the committee that verifies the job; 0 before RUNNING
- * @param binding the truncated hash of the card, or from REPORTED on of the card and the outcome
+ * @param binding the truncated hash of the JobCard and, once the job is REPORTED, its outcome
  * @param retryable whether attempts remain and the Order accepts any offer
  */
 public record JobFacts(

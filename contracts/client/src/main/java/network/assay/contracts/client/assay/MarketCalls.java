@@ -52,13 +52,11 @@ public final class MarketCalls extends JobCalls {
       Signature signature,
       Optional<Signature> permit,
       Optional<AccountSignature> wallet) {
-    /** Creates a payment with a plain ECDSA signature. */
     public Payment(
         long validAfter, long validBefore, Signature signature, Optional<Signature> permit) {
       this(validAfter, validBefore, signature, permit, Optional.empty());
     }
 
-    /** Creates a payment with a plain ECDSA signature and no permit. */
     public Payment(long validAfter, long validBefore, Signature signature) {
       this(validAfter, validBefore, signature, Optional.empty());
     }
@@ -88,19 +86,23 @@ public final class MarketCalls extends JobCalls {
               validAfter, validBefore, Signature.NONE, Optional.empty(), Optional.of(signed));
     }
 
-    /** Parses {@link #signatures}. The lane distinguishes a permit from a two-signer wallet. */
+    /**
+     * Parses the output of {@link #signatures}. The payment method ({@code lane}) is needed because
+     * two signatures can be either a permit and an Order's signature, or a smart wallet's
+     * signature.
+     */
     public static Payment inLane(int lane, long validAfter, long validBefore, byte[] signatures) {
       return lane == PaymentMethods.EIP2612
           ? of(validAfter, validBefore, signatures)
           : signedBy(validAfter, validBefore, AccountSignature.of(signatures));
     }
 
-    /** The consumer's signature, whatever kind of account made it. */
+    /** Returns the consumer's signature, from either a plain key or a smart wallet. */
     public AccountSignature signed() {
       return wallet.orElseGet(() -> AccountSignature.of(signature));
     }
 
-    /** Returns the signatures in the contracts' format, with the permit's first if there is one. */
+    /** Encodes the signatures for the contracts. A permit's signature, if present, comes first. */
     public byte[] signatures() {
       Bytes out = Bytes.start();
       permit.ifPresent(first -> out.raw(first.toArray()));
@@ -126,7 +128,7 @@ public final class MarketCalls extends JobCalls {
         job.slashed());
   }
 
-  /** Whether the job was reported with this card and outcome. */
+  /** Whether the market's stored hash matches this job record and outcome. */
   public boolean isReportedAs(long jobId, JobCard card, JobOutcome outcome) {
     return readJob(jobId, JobMarketAbi.isReportedAs(jobId, card, outcome));
   }

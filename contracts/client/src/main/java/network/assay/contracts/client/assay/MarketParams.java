@@ -28,13 +28,12 @@ public record MarketParams(
     int attemptsMaxMax,
     BigInteger compensationCap,
     long liabilityWindowS) {
-  /** 25 blocks of 12 seconds: confirmations, the work, a report and one retry. */
+  /** 25 blocks of 12 seconds, which leaves time for confirmations, work, a report and a retry. */
   private static final long SAFE_WINDOW_S = 300;
 
   private static final long DEVELOPMENT_CHAIN_ID = 31_337;
   private static final long LIABILITY_WINDOW_MIN_S = 120;
 
-  /** Parameters with the default liability window. */
   public MarketParams(
       long lockBps,
       long slashBps,
@@ -70,12 +69,15 @@ public record MarketParams(
         defaultLiabilityWindowS(reportExtensionS));
   }
 
-  /** The shortest window that an honest party can meet on a chain; 0 on a development chain. */
+  /** Returns the shortest deadline in seconds that an honest party can meet; 0 on a dev chain. */
   public static long safeWindowS(long chainId) {
     return chainId == DEVELOPMENT_CHAIN_ID ? 0 : SAFE_WINDOW_S;
   }
 
-  /** Twice the time that the market allows for a committee's outage, and at least two minutes. */
+  /**
+   * Returns how long a refunded job can get the verdict FRAUD by default: twice the report
+   * deadline's extension, and at least two minutes.
+   */
   public static long defaultLiabilityWindowS(long reportExtensionS) {
     return Math.max(LIABILITY_WINDOW_MIN_S, 2 * reportExtensionS);
   }
@@ -121,12 +123,10 @@ public record MarketParams(
         liabilityWindowS);
   }
 
-  /** Returns a copy with the given liability window. */
   public MarketParams liableFor(long seconds) {
     return with(windowMinS, windowMaxS, seconds);
   }
 
-  /** Returns a copy with the given bounds on an Order's time windows. */
   public MarketParams withWindows(long minS, long maxS) {
     return with(minS, maxS, liabilityWindowS);
   }
@@ -151,7 +151,6 @@ public record MarketParams(
         liabilityS);
   }
 
-  /** Returns parameters for a public test network. */
   public static MarketParams testnet() {
     return new MarketParams(
         20_000,

@@ -42,7 +42,6 @@ public final class ModelCalls {
       String profile,
       long bandPpb,
       int margin) {
-    /** The id that the registry derives from these terms. */
     public Bytes32 id() {
       return Keccak.hash(
           "assay/model/v1".getBytes(StandardCharsets.UTF_8),
@@ -97,12 +96,15 @@ public final class ModelCalls {
     return entries(rpc.logs().all(registrations(), at.deployBlock()));
   }
 
-  /** Like {@link #all}, but empty if the endpoints' log ranges are too narrow for the search. */
+  /** Like {@link #all}, but returns empty if reading the logs would take too many requests. */
   public Optional<List<Entry>> allIfAffordable() {
     return allIfAffordable(List.of(), at.deployBlock());
   }
 
-  /** Searches like the overload above from {@code fromBlock}, adding the {@code earlier} logs. */
+  /**
+   * Like {@link #allIfAffordable()}, but reads logs only from {@code fromBlock} onward. The caller
+   * supplies the older logs in {@code earlier}.
+   */
   public Optional<List<Entry>> allIfAffordable(List<ChainLog> earlier, long fromBlock) {
     return rpc.logs()
         .allIfAffordable(registrations(), fromBlock)
@@ -131,7 +133,7 @@ public final class ModelCalls {
         .toList();
   }
 
-  /** Registers the sender's next version of a family. All but the governor pay a deposit. */
+  /** Registers a model's next version. Every sender except the governor pays a deposit. */
   public TxIntent register(String id, Terms terms) {
     return TxIntent.call(
         id,
@@ -146,12 +148,15 @@ public final class ModelCalls {
             .data());
   }
 
-  /** The last second at which {@link #registerFirst} works. Released registries lack it. */
+  /**
+   * Returns the chain time, inclusive, until which the deployer may call {@link #registerFirst}.
+   * The call reverts on older registries, which lack this function.
+   */
   public long foundingEndsAtS() {
     return reader.read(registry, ModelRegistryAbi.foundingEndsAt());
   }
 
-  /** Registers an entry as the governor's. Only the deployer may send it. */
+  /** Adds a model to the network's official list. Only the deployer may send it. */
   public TxIntent registerFirst(String id, Terms terms) {
     return TxIntent.call(
         id,

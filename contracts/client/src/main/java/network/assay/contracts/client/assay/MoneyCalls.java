@@ -15,7 +15,7 @@ import network.assay.contracts.protocol.payment.PaymentAuthorization;
 
 /** Calls the token, the TokenVault and the StakeManager. Amounts are in token base units. */
 public final class MoneyCalls {
-  /** The last value of ITokenVault.ModuleState. */
+  /** The value of a retired module in the Solidity enum ITokenVault.ModuleState. */
   private static final int RETIRED = 3;
 
   private final ContractReader reader;
@@ -87,7 +87,10 @@ public final class MoneyCalls {
     return reader.read(at.stake(), StakeManagerAbi.freeStakeOf(provider));
   }
 
-  /** Returns the highest job price at which the provider's stake deters fraud at these rates. */
+  /**
+   * Returns the highest job price at which the provider's stake makes fraud unprofitable, given the
+   * share of jobs that are audited and the probability that an audit detects fraud.
+   */
   public BigInteger jobPriceMax(Address provider, int auditBps, int detectionBps) {
     return reader.read(at.stake(), StakeManagerAbi.jobPriceMaxOf(provider, auditBps, detectionBps));
   }
@@ -100,7 +103,7 @@ public final class MoneyCalls {
     return TxIntent.call(id, at.token(), TestDollarAbi.approve(spender, amount).data());
   }
 
-  /** The test token's open faucet; no real token has it. */
+  /** Mints test tokens. A real token has no such function. */
   public TxIntent faucet(String id, Address to, BigInteger amount) {
     return TxIntent.call(id, at.token(), TestDollarAbi.faucet(to, amount).data());
   }
@@ -114,14 +117,13 @@ public final class MoneyCalls {
     return transferWithAuthorization(id, words, AccountSignature.of(signature));
   }
 
-  /** Submits an EIP-3009 transfer that a plain key or a smart wallet has signed. */
   public TxIntent transferWithAuthorization(String id, byte[] words, AccountSignature signature) {
     return TxIntent.call(id, at.token(), authorizationCall(false, words, signature).data());
   }
 
   /**
-   * The calldata of an EIP-3009 function. As in the vault, 65 bytes go to the form with v, r and s,
-   * which every such token has, and any other length to USDC's form with bytes.
+   * Builds an EIP-3009 call. As in the vault, a 65-byte signature selects the standard overload
+   * with v, r and s. Any other length selects USDC's overload with a bytes parameter.
    *
    * @param receive true for receiveWithAuthorization, false for transferWithAuthorization
    */
@@ -180,7 +182,7 @@ public final class MoneyCalls {
     return TxIntent.call(id, at.stake(), StakeManagerAbi.withdrawUnbonded().data());
   }
 
-  /** Whether the vault takes no new funds for this module. */
+  /** Whether the vault has retired this contract, and so accepts no new funds for it. */
   public boolean isRetired(Address module) {
     return reader.read(at.vault(), TokenVaultAbi.moduleOf(module)).state() == RETIRED;
   }

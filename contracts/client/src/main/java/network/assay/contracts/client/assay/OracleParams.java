@@ -16,7 +16,7 @@ public record OracleParams(
   private static final BigInteger DOLLAR = BigInteger.valueOf(1_000_000);
 
   /**
-   * Returns parameters for development chains: a ten-dollar stake that is due within an hour.
+   * Returns parameters for development chains, on which an oracle must stake $10 within an hour.
    *
    * @param overlapS how long a committee stays valid after it is replaced
    */

@@ -76,7 +76,7 @@ public final class OracleStakeCalls {
     return new Bond(b.operator(), b.staked(), b.unbonding(), b.availableAt(), b.punished());
   }
 
-  /** Registers a key with its signature. The operator sends it and stakes from its credit. */
+  /** Registers an oracle key. The operator sends it, and its vault credit pays the stake. */
   public TxIntent register(
       String id, OracleRegistration registration, BigInteger amount, Signature keySignature) {
     return TxIntent.call(
@@ -137,7 +137,7 @@ public final class OracleStakeCalls {
     return TxIntent.call(id, contract, OracleStakeAbi.pay().data());
   }
 
-  /** Removes a committee member whose stake is too small after its grace period. */
+  /** Removes a committee member that still has too little stake after the grace period. */
   public TxIntent dropUnbonded(String id, Address key) {
     return TxIntent.call(id, contract, OracleStakeAbi.dropUnbonded(key).data());
   }

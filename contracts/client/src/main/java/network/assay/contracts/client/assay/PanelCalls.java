@@ -27,7 +27,7 @@ import network.assay.contracts.protocol.VerdictCode;
 
 /** Calls the DisputeCourt for appeals, in which a panel re-examines any kind of job and votes. */
 public final class PanelCalls {
-  /** The code of a {@link PanelVote} by a member that cannot judge the case. It pays nothing. */
+  /** The {@link PanelVote} code of a member that cannot judge the case. */
   public static final int ABSTAIN = 0;
 
   private static final int BONDS_SETTLED_AT_ONCE = 8;
@@ -126,18 +126,21 @@ public final class PanelCalls {
     };
   }
 
-  /** The parameters of the court and of the draw. They never change. */
+  /** Returns the parameters of the DisputeCourt and of panel selection. They never change. */
   public CourtParams params() {
     return CourtParams.of(reader.read(court, DisputeCourtAbi.params()), drawParams());
   }
 
-  /** Whether a drawn or the named panel could rule on a job of this epoch. */
+  /**
+   * Whether a randomly drawn panel, or else the standing panel that governance appointed, has
+   * enough members to decide an appeal of a job from this epoch.
+   */
   public boolean canRule(long epoch) {
     return new SeatCalls(reader, court).strength(epoch).canRule()
         || candidates(epoch) >= drawParams().size();
   }
 
-  /** How many staked oracles could be drawn for a job of this epoch. */
+  /** Returns the number of oracles eligible for the appeal panel of a job from this epoch. */
   public long candidates(long epoch) {
     return Bounds.narrow(32, reader.read(at.place("PanelDraw"), PanelDrawAbi.candidates(epoch)));
   }
@@ -148,8 +151,8 @@ public final class PanelCalls {
   }
 
   /**
-   * The last second, in chain time, for an open case's next step: the draw if the panel is awaited,
-   * otherwise the vote. After it, {@link #closeCase} is accepted.
+   * Returns the inclusive deadline, in chain time, for an open case's next step: selecting the
+   * panel if it has none yet, otherwise voting. Afterwards, {@link #closeCase} is accepted.
    */
   public long deadlineS(Case open) {
     return open.voteUntil() - (open.panel() == Panel.AWAITED ? voteWindowS() / 2 : 0);
@@ -159,7 +162,7 @@ public final class PanelCalls {
     return reader.read(court, DisputeCourtAbi.params()).voteWindowS();
   }
 
-  /** The challenges of a job's open case, oldest first. The panel must consider every note. */
+  /** Returns all challenges of a job's open case, oldest first, for the panel to consider. */
   public List<VerdictChallenged> challenges(long jobId) {
     if (!caseOf(jobId).isOpen()) {
       return List.of();
@@ -172,7 +175,10 @@ public final class PanelCalls {
         .reversed();
   }
 
-  /** Reads the logs back to the job's last closed case or first challenge. One must exist. */
+  /**
+   * Reads a job's appeal logs backwards, until the end of a case or the job's first challenge. The
+   * job must have been challenged at least once.
+   */
   private List<ChainLog> caseLogs(long jobId) {
     LogFilter filter =
         LogFilter.of(List.of(court))
@@ -196,7 +202,7 @@ public final class PanelCalls {
         .map(VerdictChallenged.class::cast);
   }
 
-  /** Returns a challenge's bond, which is paid from credit and refunded if the verdict changes. */
+  /** Returns the deposit needed to challenge a verdict. It is refunded if the verdict changes. */
   public BigInteger bond(long jobId, BigInteger price) {
     return reader.read(court, DisputeCourtAbi.bondsOf(jobId, price)).challengeBond();
   }
@@ -243,22 +249,26 @@ public final class PanelCalls {
     return TxIntent.call(id, court, DisputeCourtAbi.challenge(shown.encoded(), note).data());
   }
 
-  /** Whether the job can still have a dissent. Empty for a court that takes none. */
+  /** Whether {@link #dissent} is still allowed for the job. Empty if the contract lacks it. */
   public Optional<Boolean> mayDissent(long jobId) {
     return reader.readIfPresent(court, DisputeCourtAbi.mayDissent(jobId));
   }
 
   /**
-   * A committee member's challenge of a paying verdict, which needs no bond. Anyone may send it.
+   * Submits a committee member's challenge of a verdict that pays the provider. It needs no bond,
+   * and anyone may send it.
    *
-   * @param signature the member's, of {@link PanelVote#dissent}
+   * @param signature the member's signature of {@link PanelVote#dissent}
    */
   public TxIntent dissent(String id, Shown shown, Signature signature) {
     return TxIntent.call(
         id, court, DisputeCourtAbi.dissent(shown.encoded(), signature.toArray()).data());
   }
 
-  /** Draws the panel. Anyone may send it. Empty until the randomness block has a successor. */
+  /**
+   * Returns the transaction that randomly selects the panel, which anyone may send. Returns empty
+   * until the chain has passed the block that supplies the randomness.
+   */
   public Optional<TxIntent> drawPanel(String id, Shown shown) {
     long anchor =
         reader.read(at.place("PanelDraw"), PanelDrawAbi.drawOf(shown.jobId())).made().anchor();
@@ -297,12 +307,12 @@ public final class PanelCalls {
             .data());
   }
 
-  /** Closes a case without a ruling after {@link #deadlineS}, and keeps the verdict. Anyone may. */
+  /** Closes an undecided case after {@link #deadlineS}, keeping the verdict. Anyone may call. */
   public TxIntent closeCase(String id, Shown shown) {
     return TxIntent.call(id, court, DisputeCourtAbi.closeCase(shown.encoded()).data());
   }
 
-  /** The number of a challenge by one of these accounts that still needs {@link #settleBond}. */
+  /** Finds a challenge by one of these accounts that still needs {@link #settleBond}. */
   public Optional<Long> unsettledBond(long jobId, Case ended, Set<Address> challengers) {
     for (long number = ended.number(); number > BONDS_SETTLED_AT_ONCE; number--) {
       if (reader
@@ -315,7 +325,7 @@ public final class PanelCalls {
     return Optional.empty();
   }
 
-  /** The bond that the court holds for a challenge; 0 on a court without {@link #settleBond}. */
+  /** Returns a challenge's unsettled bond, or 0 if the contract lacks {@link #settleBond}. */
   public BigInteger heldBond(long jobId, long number) {
     return reader
         .readIfPresent(court, DisputeCourtAbi.challengeOf(jobId, number))
@@ -323,7 +333,10 @@ public final class PanelCalls {
         .orElse(BigInteger.ZERO);
   }
 
-  /** Settles a bond beyond the eight that ending a case settles itself. Anyone may call. */
+  /**
+   * Refunds or forfeits one challenge's bond. Ending a case does this only for the first eight
+   * challenges. Anyone may call.
+   */
   public TxIntent settleBond(String id, long jobId, long number) {
     return TxIntent.call(id, court, DisputeCourtAbi.settleBond(jobId, number).data());
   }

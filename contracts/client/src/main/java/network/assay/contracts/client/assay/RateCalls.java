@@ -51,17 +51,17 @@ public final class RateCalls extends JobCalls {
         job.locked());
   }
 
-  /** A job's card. Unlike {@link #shown}, its cost does not grow with the job's age. */
+  /** Returns the job's record. Unlike {@link #shown}, this is not slower for older jobs. */
   public JobCard card(long jobId) {
     return shown.meteredCard(jobId);
   }
 
-  /** A job's last verdict. Unlike {@link #shown}, it does not search back to the job's start. */
+  /** Returns the job's latest verdict. Unlike {@link #shown}, it skips the older events. */
   public Optional<JobOutcome> lastOutcome(long jobId) {
     return shown.lastOutcome(jobId);
   }
 
-  /** Whether this is the job's last verdict. It is not once a ruling has overturned it. */
+  /** Whether this is the job's latest verdict. Returns false if a dispute has overturned it. */
   public boolean isReportedAs(DisputeCalls.Shown verdict) {
     // The market stores only the verdict's hash, and the view reverts if that differs.
     return !reader.reverts(market, RateMarketAbi.disputedJob(verdict.encoded()));
@@ -101,7 +101,7 @@ public final class RateCalls extends JobCalls {
             topUp.jobId(), card, topUp.funded(), topUp.amount(), lane, payment.abi()));
   }
 
-  /** A consumer's signed voucher for a session, with the job's card. */
+  /** A consumer's signed voucher for a session, with the job's record. */
   public record Claim(long jobId, JobCard card, BigInteger cumulative, Signature signature) {
     private Structs.VoucherClaim abi() {
       return new Structs.VoucherClaim(jobId, card, cumulative, signature.toArray());

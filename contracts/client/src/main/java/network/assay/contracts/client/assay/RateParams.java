@@ -23,7 +23,6 @@ public record RateParams(
     return new RateParams(0, 5, 30, 60, DOLLAR.multiply(BigInteger.valueOf(100)), 1, 3_600, 3_600);
   }
 
-  /** Returns a copy with the given maximum job duration. */
   public RateParams withWindowMax(long seconds) {
     return new RateParams(
         feeBps,

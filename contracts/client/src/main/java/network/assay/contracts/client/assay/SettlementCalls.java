@@ -47,10 +47,10 @@ public final class SettlementCalls {
   }
 
   /**
-   * Settles a report.
+   * Submits a report, which applies its verdicts on chain.
    *
-   * @param cards one for each verdict, in the same order. A wrong card postpones only its own
-   *     verdict, and an empty list postpones all of them.
+   * @param cards the job record for each verdict, in the same order. A verdict whose record is
+   *     wrong is skipped, and an empty list skips all verdicts.
    */
   public TxIntent settle(
       String id, Report report, byte[] verdicts, List<JobCard> cards, QuorumSignatures quorum) {

@@ -20,10 +20,11 @@ import network.assay.contracts.protocol.cache.BoundedMap;
 
 /**
  * Finds a job's events in its market's logs, for callers that do not follow the chain. The search
- * runs backwards to the job's first event. For an old job, the market's state gives the start.
+ * runs backwards to the job's first event. For an old job, the timestamps that the market stores
+ * tell the search at which block to begin.
  */
 final class ShownJobs {
-  /** Searching this many blocks costs less than locating a job by its time. */
+  /** The number of latest blocks searched first. That is cheaper than a search by timestamp. */
   private static final long RECENT_BLOCKS = 100;
 
   private static final int REMEMBERED_MAX = 1_024;
@@ -33,11 +34,10 @@ final class ShownJobs {
   private final Deployment at;
   private final Address market;
 
-  /** Events that were expensive to find. The market verifies them before each use. */
+  /** A cache of events by job id. Entries are checked against the market's hash before use. */
   private final Map<Long, List<JobEvent>> remembered =
       Collections.synchronizedMap(BoundedMap.lru(REMEMBERED_MAX));
 
-  /** Creates a reader for the logs of the contract at {@code market}. */
   ShownJobs(RpcEndpoints rpc, AssayEvents events, Deployment at, Address market) {
     this.rpc = rpc;
     this.events = events;
@@ -70,7 +70,7 @@ final class ShownJobs {
     return all;
   }
 
-  /** A metered job's card, from the block in which it started. */
+  /** Returns a metered job's record, rebuilt from the event that started the job. */
   JobCard meteredCard(long jobId) {
     RateCalls calls = metered();
     return Optional.ofNullable(remembered.get(jobId))
@@ -105,7 +105,10 @@ final class ShownJobs {
     return search(jobId, Math.max(at.deployBlock(), head - RECENT_BLOCKS), head);
   }
 
-  /** Finds the events up to the verdict, which is one challenge window before the deadline. */
+  /**
+   * Finds the job's events up to its verdict. The verdict's block is located by its time, which is
+   * one challenge window before the job's stored deadline.
+   */
   private Optional<List<JobEvent>> upToVerdict(long jobId) {
     JobFacts job = fixed().job(jobId);
     if (job.state() != JobState.REPORTED && job.state() != JobState.FINAL) {
@@ -114,7 +117,7 @@ final class ShownJobs {
     MarketParams params = fixed().params();
     long from = BlockSearch.lastUpTo(rpc, job.deadline() - params.challengeWindowMaxS() - 1) + 1;
     long to = BlockSearch.lastUpTo(rpc, job.deadline() - params.challengeWindowS());
-    // A ruling that overturns a verdict sets the deadline to the second before it.
+    // If a dispute overturned the verdict, that happened one second after the stored deadline.
     long last =
         newest(jobId, from, to, ShownJobs::isVerdict).stream()
             .filter(each ->

@@ -12,7 +12,7 @@ public final class StandIns {
   /** The last opcodes of an empty constructor: the revert that rejects ETH, then INVALID. */
   private static final String CONSTRUCTOR_END = "5f80fdfe";
 
-  /** A mock of Permit2 that supports only payments with a witness. */
+  /** A mock of Permit2 that supports only transfers with witness data. */
   public static final String PERMIT2 = runtime(Permit2StandIn.BINARY);
 
   /** A mock of x402's UptoPermit2Proxy. */

@@ -27,7 +27,7 @@ final class AppealChecks {
   private static final int HASHES_WITHOUT_HISTORY = 256;
   private static final int BLOCKS_LOOKED_AT = 64;
 
-  /** A million gas at 1 gwei. */
+  /** The minimum balance for sending a vote: a million gas at 1 gwei. */
   private static final BigInteger VOTE_WEI = BigInteger.TEN.pow(15);
 
   private final AssayContracts contracts;
@@ -55,7 +55,7 @@ final class AppealChecks {
     ChainPreset.of(rpc.chainId()).ifPresent(chain -> findings.ask(DELAY, () -> delay(chain)));
   }
 
-  /** Reports whether a drawn or the appointed panel would decide, with a note if neither can. */
+  /** Reports which panel would decide an appeal: a random one, the appointed one, or none. */
   private CheckResult way() {
 
     long epoch = contracts.committee().currentEpoch();
@@ -108,7 +108,7 @@ final class AppealChecks {
                 .formatted(found, unfunded, Units.eth(VOTE_WEI)));
   }
 
-  /** Checks that the block that seeds a draw arrives well within half of the voting window. */
+  /** Checks that random panel selection can happen well within half of the voting window. */
   private CheckResult time() {
     CourtParams court = contracts.panel().params();
     long delayBlocks = court.draw().delayBlocks();
@@ -129,7 +129,7 @@ final class AppealChecks {
             "time to draw a panel", shown + ": little or none is left, unless blocks come faster");
   }
 
-  /** A chain can become faster after the deployment, whose delay is immutable. */
+  /** Checks that the fixed delay before panel selection still suits the chain's block time. */
   private CheckResult delay(ChainPreset chain) {
     DrawParams draw = contracts.panel().params().draw();
     Optional<Duration> measured = DrawDelay.measureBlockTime(rpc);

@@ -150,7 +150,6 @@ final class CommitteeChecks {
             check, got, "at least " + Units.dollars(want) + ", or anyone may remove it");
   }
 
-  /** Reports the age of the latest report, and checks for overdue jobs. */
   void reports(RpcEndpoints rpc, long nowS) {
     findings.guarded(
         "reports",
@@ -186,9 +185,7 @@ final class CommitteeChecks {
 
   private record Searched(List<ChainLog> logs, boolean isComplete) {}
 
-  /**
-   * The events back to the last report. On an endpoint with narrow ranges, only the recent ones.
-   */
+  /** Reads events back to the last report, or only recent ones if a full scan is too costly. */
   private Searched recentEvents(RpcEndpoints rpc) {
     LogFilter filter =
         LogFilter.of(List.of(at.settlement(), at.market()))
@@ -199,7 +196,7 @@ final class CommitteeChecks {
     if (from == at.deployBlock() || recent.stream().anyMatch(isReport)) {
       return new Searched(recent, true);
     }
-    // This event is rare, so reading all of them only tests whether a full scan is affordable.
+    // Probe with a rare event, only to learn whether this endpoint can scan all blocks cheaply.
     LogFilter rare = LogFilter.of(List.of(at.settlement())).events(INCOMPLETE);
     if (rpc.logs().allIfAffordable(rare, at.deployBlock()).isPresent()) {
       return new Searched(rpc.logs().newest(filter, at.deployBlock(), isReport), true);

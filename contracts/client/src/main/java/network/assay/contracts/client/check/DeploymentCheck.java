@@ -55,11 +55,7 @@ public final class DeploymentCheck {
     return run(rpc, at, false);
   }
 
-  /**
-   * All checks.
-   *
-   * @param allEvents read the governance events even if that takes thousands of requests
-   */
+  /** Runs all checks. With {@code allEvents}, reads governance logs however long that takes. */
   public static List<CheckResult> run(RpcEndpoints rpc, Deployment at, boolean allEvents) {
     DeploymentCheck check = new DeploymentCheck(rpc, at);
     check.findings.equal("chain id", Long.toString(rpc.chainId()), Long.toString(at.chainId()));
@@ -77,7 +73,7 @@ public final class DeploymentCheck {
     return check.findings.all();
   }
 
-  /** Only whether the contracts on this chain are those of the address book. Reads no logs. */
+  /** Checks only that the chain's contracts are those of the address book. Reads no logs. */
   public static List<CheckResult> identity(RpcEndpoints rpc, Deployment at) {
     DeploymentCheck check = new DeploymentCheck(rpc, at);
     if (check.allHaveCode()) {
@@ -88,7 +84,7 @@ public final class DeploymentCheck {
     return check.findings.all();
   }
 
-  /** Parameters, roles and modules must be as deployed, or as the timelock has set them since. */
+  /** Checks that parameters, roles and vault modules are as deployed, or as governance set them. */
   private void governed(boolean allEvents) {
     if (at.find("Governance").isEmpty()) {
       findings.add(
@@ -229,7 +225,6 @@ public final class DeploymentCheck {
         check, () -> Findings.equality(check, "" + reader.read(contract, getter), "" + want));
   }
 
-  /** Checks constraints between the parameters of different contracts. */
   private void bounds() {
     findings.ask(
         "unbonding delay",

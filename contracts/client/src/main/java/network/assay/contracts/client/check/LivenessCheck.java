@@ -67,7 +67,7 @@ public final class LivenessCheck {
     return rpc.header(Math.max(1, at.deployBlock())).timestampS();
   }
 
-  /** Checks that the vault's tokens cover the burned total and contracts' ledgers and credits. */
+  /** Checks that the vault holds enough tokens for all burned funds and contract balances. */
   private void vault() {
     findings.ask(
         "vault's tokens",

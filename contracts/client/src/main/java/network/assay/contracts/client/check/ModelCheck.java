@@ -12,12 +12,12 @@ public final class ModelCheck {
   private ModelCheck() {}
 
   /**
-   * Compares one model with the governor's entry. The id already fixes the weights, tokenizer and
+   * Compares one model with its official entry. The id already fixes the weights, tokenizer and
    * precision, so only the tolerances can differ.
    *
    * @param name the model's display name
    * @param bandPpb the largest relative L2 distance that the node accepts, in parts per billion
-   * @param margin the multiple of the band above which a result is rejected
+   * @param margin the multiple of {@code bandPpb} above which a result is rejected
    * @return Rejected if the tolerances differ or the entry is revoked; Noted if there is no entry
    */
   public static CheckResult run(

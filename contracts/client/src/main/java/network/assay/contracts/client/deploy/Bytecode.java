@@ -46,16 +46,15 @@ public final class Bytecode {
   static final Map<String, String> ALL = all();
 
   /**
-   * The hash of all init code together, as of release 0.6.0. Every address depends on it. Only
-   * TeamDollar has changed since, which must not move a network to other addresses. BytecodeTest
-   * fails if another contract changes.
+   * The hash of all init code in release 0.6.0, on which every contract address depends. It is a
+   * constant so that later changes to TeamDollar leave the addresses unchanged. BytecodeTest fails
+   * if any other contract changes.
    */
   static final Bytes32 HASH =
       Bytes32.fromHex("0x64c0a43df3d5b20a04797428d849aed00cc9610876f78c66d6940df1c2ba9bb0");
 
   private Bytecode() {}
 
-  /** The init code, with the prefix 0x. */
   public static String of(String contract) {
     String binary = ALL.get(contract);
     if (binary == null) {

@@ -39,9 +39,9 @@ import network.assay.contracts.client.assay.DeploymentPlan;
 import network.assay.contracts.client.assay.TelemetryParams;
 import network.assay.contracts.protocol.Address;
 
-/** The encoded constructor arguments of each contract. An instance serves one contract. */
+/** Encodes the contracts' constructor arguments. Use a new instance for each contract. */
 record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
-  /** The vault's modules beside stake, market and settlement. */
+  /** The contracts that may move vault funds, besides StakeManager, JobMarket and Settlement. */
   private static final List<String> FURTHER_MODULES =
       List.of(
           "FeeRouter",
@@ -56,7 +56,7 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
           "SponsorDistributor",
           "SignedWithdrawals");
 
-  /** The first terms of both answer routers. Governance can change them. */
+  /** The initial fees and timeout of AnswerRouter and AnswerRouterV2. */
   static final Structs.AnswerDeliveryTerms ANSWER_TERMS =
       new Structs.AnswerDeliveryTerms(10_000L, 10L, 100_000L, 30_000L, 600L);
 
@@ -85,7 +85,7 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
       case "publisher" ->
           plan.governors().publisher().isZero() ? address("reports") : plan.governors().publisher();
       case "guardian" -> steps.at("Guardian");
-      // The access manager, which Governance creates first.
+      // The governor is the access manager, the first contract that Governance creates.
       case "governor" -> CreationAddresses.made(steps.at("Governance"), 1);
       case "insurance" -> plan.insurance().isZero() ? steps.at("InsurancePool") : plan.insurance();
       case "treasury" -> plan.treasury().isZero() ? address("governor") : plan.treasury();
@@ -97,7 +97,7 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
     return contracts.stream().map(steps::at).toList();
   }
 
-  /** Records no getter for the minter, so that checks do not report a later change of minter. */
+  /** Encodes the minter, without a getter to check, because the minter may change later. */
   String teamDollar() {
     return TeamDollarAbi.constructor(a.withoutViews().add("minter", plan.minter().orElseThrow()));
   }
@@ -115,7 +115,7 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
         committeeWiring());
   }
 
-  /** RateMarket is not a listener, because it reads the epoch whenever it opens a job. */
+  /** Returns the committee's links. RateMarket needs no rotation notices: it reads the epoch. */
   private Structs.OracleCommitteeWiring committeeWiring() {
     return new Structs.OracleCommitteeWiring(
         link("settlement"),
@@ -378,7 +378,6 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
         link("guardian"));
   }
 
-  /** Encodes the arguments of AnswerRouter and of AnswerRouterV2. */
   String answerRouter() {
     Arguments changeable = a.withoutViews();
     return AnswerRouterAbi.constructor(
@@ -407,7 +406,7 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
     return AccessManagerAbi.constructor(a.add("initialAdmin", steps.at("Governance")));
   }
 
-  /** Anyone may execute a proposal, and the timelock is its own only administrator. */
+  /** Encodes a timelock that administers itself and lets anyone execute a due proposal. */
   String timelockController() {
     BigInteger delayS = BigInteger.valueOf(plan.governors().timelockDelayS());
     return TimelockControllerAbi.constructor(

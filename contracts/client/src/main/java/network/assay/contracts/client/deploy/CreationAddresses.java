@@ -51,7 +51,7 @@ public final class CreationAddresses {
     return binary.startsWith("0x") ? binary : "0x" + binary;
   }
 
-  /** Mirrors ContractFactory.addressOf: the first CREATE of a proxy deployed with CREATE2. */
+  /** Predicts the address that the factory gives a contract, like ContractFactory.addressOf. */
   static Address of(Address deployer, Bytes32 salt) {
     byte[] padded = Bytes.start().raw(new byte[12]).raw(deployer).raw(salt).toArray();
     Address proxy = create2(factory(), Keccak.hash(padded), Keccak.hash(Hex.decode(PROXY, 32)));
