@@ -11,7 +11,7 @@ import java.util.List;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.LoopbackPorts;
 
-/** Foundry's Anvil, from the npm packages that the contracts' build installs. */
+/** A test chain that runs Foundry's Anvil, which the contracts' npm build installs. */
 final class AnvilChain implements TestChain {
   /** A million ether in wei, enough for any development chain. */
   private static final String FUNDER_WEI = "0xd3c21bcecceda1000000";
@@ -57,7 +57,8 @@ final class AnvilChain implements TestChain {
     command.addAll(List.of("--chain-id", Long.toString(CHAIN_ID), "--hardfork", "osaka"));
     command.addAll(options);
     command.addAll(List.of("--accounts", "1", "--gas-limit", "60000000", "--quiet"));
-    // A restart after SIGTERM resumes the saved chain, and rebuilds the genesis from this time.
+    // Set the genesis time. Even when Anvil resumes a saved chain, it rebuilds the genesis block
+    // with this time.
     command.addAll(List.of("--timestamp", Long.toString(System.currentTimeMillis() / 1_000)));
 
     ChainProcess process =

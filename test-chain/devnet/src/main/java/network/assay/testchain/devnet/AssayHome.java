@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 public final class AssayHome {
   private AssayHome() {}
 
-  /** Returns the default folder for state files. An installed package may be read-only. */
+  /**
+   * Returns the folder for state files: the {@code assay.state} property, or else .assay in the
+   * checkout. The property exists because an installed package may be read-only.
+   */
   static Path state() {
     String told = System.getProperty("assay.state");
     return told == null ? find().resolve(".assay") : Path.of(told);

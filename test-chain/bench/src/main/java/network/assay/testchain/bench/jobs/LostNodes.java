@@ -47,7 +47,8 @@ final class LostNodes implements AutoCloseable {
   LostNodes(Path folder, Progress progress) {
     List<ProviderSetup> providers =
         List.of(
-            // The fallback devices are cheaper, so that they fit the first device's price.
+            // Each class has a provider that fails, and a second provider that takes over. A retry
+            // within one order must not cost more, so the first two fallbacks are cheaper.
             new ProviderSetup("silent", HANGING, DEAR, 16, Dishonesty.neverAnswers()),
             ProviderSetup.honest("other", HANGING, CHEAP, 4),
             new ProviderSetup("mute", MUTE, DEAR, 16, Dishonesty.neverAnswers()),

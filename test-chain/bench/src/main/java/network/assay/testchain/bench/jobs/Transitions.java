@@ -42,14 +42,14 @@ import network.assay.testchain.bench.report.Sleep;
 import network.assay.testchain.devnet.DevnetException;
 
 /**
- * Measures job state transitions in the coordinator's PostgreSQL tables, with fsync on. Orders are
- * inserted with group commit, two coordinators claim and send their payments, and the jobs' chain
- * events are applied, each in batches of 50. The chain, the network and signature checks are not
- * measured.
+ * Measures job state transitions in the coordinator's PostgreSQL tables, with fsync on. It inserts
+ * orders, lets two coordinators claim the outbox entries that open the jobs, and applies the jobs'
+ * chain events. Each step works in batches of 50. The chain, the network and signature checks are
+ * not measured.
  */
 final class Transitions {
   private static final int BATCH = 50;
-  private static final int TAKERS = 64; // the API's limit on concurrent requests
+  private static final int TAKERS = 64; // threads that submit orders concurrently
   private static final Duration CLAIM = Duration.ofSeconds(5);
   private static final Duration LIMIT = Duration.ofMinutes(3);
 

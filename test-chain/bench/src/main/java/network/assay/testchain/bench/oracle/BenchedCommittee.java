@@ -54,7 +54,6 @@ final class BenchedCommittee implements AutoCloseable {
   /** The largest committee that can share two cores and still use the default timeouts. */
   private static final int STANDARD_N_MAX = 13;
 
-  /** The identity of a committee member, which may or may not be running. */
   private record Member(Secp256k1.PrivateKey key, NodeCertificate tls, int port) {
     static Member of(int index) {
       return new Member(
@@ -201,8 +200,8 @@ final class BenchedCommittee implements AutoCloseable {
   }
 
   /**
-   * Uses longer timeouts for a large committee. A job that is not agreed on within {@code
-   * attemptMs} must be judged again, which this benchmark never does.
+   * Returns the consensus timeouts, which are longer for a large committee. A job that times out
+   * would need a new verdict, and this benchmark submits each verdict only once.
    */
   private Timings timings() {
     return isCrowded()
@@ -226,7 +225,6 @@ final class BenchedCommittee implements AutoCloseable {
     return new ReportWatch(chain, contracts, settled);
   }
 
-  /** Returns the database of a running node. */
   SqliteStore store(int index) {
     return stores.get(index);
   }

@@ -23,24 +23,24 @@ import network.assay.testchain.bench.report.Sleep;
 import network.assay.testchain.devnet.DevnetException;
 
 /**
- * Feeds every job to every node, which checks the provider's signature and submits its verdict. The
- * measurement runs from an idle committee to the last verdict on chain. A later start would count
- * verdicts whose work was already half done.
+ * Generates load for a committee: every oracle node checks each job's provider signature and
+ * submits a verdict. The measurement runs from an idle committee to the last verdict on chain. A
+ * later start would count verdicts whose work was already half done.
  */
 final class Load {
   private static final long STUCK_MS = 90_000;
   private static final long FILLED_MS = 4_000;
 
-  /** The wait for the nodes to process the last report and its confirmation, which also counts. */
+  /** The final wait, so that the CPU time includes the nodes' processing of the last report. */
   private static final long FOLLOWED_MS = 1_500;
 
-  /** Short compared with a verdict's latency. Polling faster would take CPU from the nodes. */
+  /** The feeders' polling interval. Polling faster would take CPU time from the nodes. */
   private static final long POLL_MS = 20;
 
-  /** The minimum number of verdicts in flight: eight full heights, enough to saturate the nodes. */
+  /** The minimum number of verdicts in flight: eight full reports, enough to saturate the nodes. */
   private static final int UNDER_WAY_MIN = 2_048;
 
-  /** The minimum for 31 nodes: one full height, since each takes them several seconds. */
+  /** The minimum in flight for a large committee, which needs several seconds for each report. */
   private static final int CROWDED_UNDER_WAY_MIN = 160;
 
   /**
@@ -48,12 +48,12 @@ final class Load {
    *
    * @param perSecond verdicts that reached the chain per second
    * @param nodeCpuUs this whole process's CPU time per verdict and running node
-   * @param compilerCpuUs the JIT compiler's part of that, which shrinks the longer a node runs
-   * @param signatureCpuUs the part spent checking the provider's signature; this is library code,
-   *     so it indicates the machine's speed
+   * @param compilerCpuUs the JIT compiler's part of nodeCpuUs, which shrinks the longer a node runs
+   * @param signatureCpuUs the part of nodeCpuUs spent checking the provider's signature; this is
+   *     library code, so it indicates the machine's speed
    * @param chainCpuUs the chain's CPU time per verdict
    * @param reportsSent the report transactions of all nodes; more than one per report wastes gas
-   * @param latencyMs the sorted times from the (2f+1)th observation to the block
+   * @param latencyMs the sorted times from a quorum's submission of a verdict until it is on chain
    */
   record Result(
       long perSecond,
@@ -105,7 +105,6 @@ final class Load {
     }
   }
 
-  /** Runs at a constant number of verdicts per second. */
   Result paced(int perSecond) {
     long began = System.nanoTime();
     try (ReportWatch watch = committee.watch()) {

@@ -58,7 +58,6 @@ final class OpenedJobs {
       return new PackedVerdict(id(), VerdictCode.OK, PRICE, Keccak.hashUtf8("result " + id()));
     }
 
-    /** Returns the verdict that a faulty node submits. */
     PackedVerdict wrongVerdict() {
       return new PackedVerdict(id(), VerdictCode.FRAUD, BigInteger.ZERO, Bytes32.ZERO);
     }

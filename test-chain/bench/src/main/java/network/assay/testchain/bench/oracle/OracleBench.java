@@ -32,7 +32,7 @@ final class OracleBench {
   private static final int TRICKLE_SHARE = 20;
   private static final int TRICKLE_PER_S = 30;
 
-  /** The JIT compiler counts as idle when it works less than this per second. */
+  /** The JIT compiler counts as idle if it works at most this many ms in one second. */
   private static final long COMPILES_MS = 100;
 
   private final Path folder;
@@ -42,12 +42,7 @@ final class OracleBench {
   private final List<Goal> goals = new ArrayList<>();
   private final Map<String, String> versions = new TreeMap<>();
 
-  /**
-   * Creates the benchmark.
-   *
-   * @param percent the percentage of the default number of verdicts to run
-   * @param progress receives a message for each step
-   */
+  /** Creates the benchmark. {@code percent} scales the default number of verdicts. */
   OracleBench(Path folder, int percent, Consumer<String> progress) {
     this.folder = folder;
     this.percent = percent;
@@ -110,7 +105,7 @@ final class OracleBench {
   private void measure(int n, int verdicts, int goalPerSecond, boolean withFaults) {
     int full = verdicts * percent / 100;
     int paced = n == 4 ? PACED_PER_S * 10 : 0;
-    // the same count, so that the idle start has the same weight
+    // Use as many verdicts as without faults, so that start-up affects both runs equally.
     int faulty = withFaults ? full : 0;
     int warm = n == 4 ? 2 * full : full;
     try (BenchedCommittee committee = new BenchedCommittee(folder.resolve("n" + n), n)) {
@@ -171,7 +166,7 @@ final class OracleBench {
   /**
    * Warms up the JIT, which compiles code after a few thousand calls. At full load, one message
    * carries 256 verdicts, so per-message code would be compiled too late. A slow phase with many
-   * small heights therefore runs first.
+   * small reports therefore runs first.
    */
   private void warmUp(BenchedCommittee committee, List<OpenedJobs.Job> jobs) {
     int trickle = committee.isCrowded() ? 0 : jobs.size() / TRICKLE_SHARE;

@@ -12,19 +12,11 @@ import network.assay.testchain.bench.gas.GasChain;
 import network.assay.testchain.bench.report.Sleep;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Polls the chain for accepted reports. A duplicate, from an oracle that did not wait long enough
- * for another's transaction, settles nothing and is not counted.
- */
+/** Polls the chain for accepted reports. A report that several oracles sent is counted once. */
 final class ReportWatch implements AutoCloseable {
   private static final long POLL_MS = 20;
 
-  /**
-   * A report in a block.
-   *
-   * @param atNs when its block was first seen, by {@link System#nanoTime}
-   * @param verdicts the number of verdicts in the report
-   */
+  /** A report on chain, with the {@link System#nanoTime} at which its block was first seen. */
   record Seen(long seq, long atNs, int verdicts) {}
 
   private final GasChain chain;
@@ -35,7 +27,7 @@ final class ReportWatch implements AutoCloseable {
   private long block;
   private volatile boolean closed;
 
-  /** Starts polling. Reports in {@code heights} are ignored, and new ones are added to it. */
+  /** Starts polling. {@code heights} holds the sequence numbers of reports already counted. */
   ReportWatch(GasChain chain, AssayContracts contracts, Set<Long> heights) {
     this.heights = heights;
     this.chain = chain;

@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Clients that send every payment up to three times, in random order, and abort some requests. The
+ * Clients that send every payment several times, in random order, and abort some requests. The
  * sessions' totals at the coordinator are then compared with the expected totals.
  */
 final class HostileClients {
@@ -50,8 +50,9 @@ final class HostileClients {
   /**
    * Sends the payments, and records the double charges and unpaid requests.
    *
-   * @param more the requests that the first wallet bought sequentially, including its first
-   * @param each the requests that every wallet has already bought, including its first
+   * @param more the number of sequential requests that the first wallet has already paid for
+   * @param each the number of requests that every wallet has already paid for; both counts include
+   *     the request that opened the session
    */
   void run(long more, long each) throws Exception {
     long doubled = 0;
@@ -109,7 +110,7 @@ final class HostileClients {
     }
   }
 
-  /** Sends one payment. Another request's abort can break its connection; the caller retries. */
+  /** Sends one payment. Returns false on a broken connection, and the caller then retries. */
   private boolean send(Wallet wallet, String payment, boolean hangsUp, Set<String> answered)
       throws InterruptedException {
     sent.incrementAndGet();

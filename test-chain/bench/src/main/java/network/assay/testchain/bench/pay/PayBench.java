@@ -37,7 +37,7 @@ final class PayBench {
   /** The number of requests per session in one round. */
   private static final int AT_ONCE = 4_000;
 
-  /** Only the last round counts, because a request costs six times as much on a cold JVM. */
+  /** The number of rounds. Only the last is reported as throughput; the others warm up the JVM. */
   private static final int ROUNDS = 3;
 
   private final Path folder;
@@ -139,7 +139,7 @@ final class PayBench {
     return answer;
   }
 
-  /** Measures throughput. Vouchers are signed first, because the clients share this machine. */
+  /** Measures throughput. Payments are signed beforehand, so that signing is not measured. */
   private void atOnce(List<Wallet> wallets, int first) throws Exception {
     List<List<String>> signed = new ArrayList<>();
     for (Wallet wallet : wallets) {

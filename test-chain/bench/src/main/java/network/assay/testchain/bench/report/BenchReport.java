@@ -22,7 +22,7 @@ public record BenchReport(
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
-  /** A goal and its measured value. It is met only if the margin exceeds the value's noise. */
+  /** A goal and its measured value. A noisy value must beat the goal by at least its noise. */
   public record Goal(String name, long value, long goal, String unit, boolean met) {
     public static Goal atLeast(String name, long value, long goal, String unit) {
       return new Goal(name, value, goal, unit, value >= goal);
@@ -37,7 +37,10 @@ public record BenchReport(
           name, Math.round(found.value()), goal, unit, found.value() - found.noise() >= goal);
     }
 
-    /** Checks an upper limit. A cost that is negative even with its noise is invalid, and fails. */
+    /**
+     * Checks that the cost plus its noise is at most the goal. A negative sum indicates a faulty
+     * measurement, and misses the goal.
+     */
     public static Goal atMost(String name, Estimate cost, long goal, String unit) {
       double most = cost.value() + cost.noise();
       return new Goal(name, Math.round(cost.value()), goal, unit, most >= 0 && most <= goal);

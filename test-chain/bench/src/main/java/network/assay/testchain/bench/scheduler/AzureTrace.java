@@ -51,7 +51,7 @@ public final class AzureTrace {
 
   record Result(long arrivals, long placed, long refused, long mostAtOnce, Samples samples) {}
 
-  /** The folder of the traces in the public data. */
+  /** Returns the folder of the traces, or empty if the public data set is not present. */
   public static Optional<Path> find(Path home) {
     return PublicData.find(home, FOLDER);
   }

@@ -13,8 +13,8 @@ import network.assay.coordinator.match.Placement.Match;
 import network.assay.coordinator.match.Request;
 
 /**
- * Keeps 70 % of a fleet's GPUs in use: each placement beyond that ends the oldest jobs. One thread
- * places jobs, explains refusals and releases GPUs.
+ * Benchmarks the scheduler in a steady state, in one thread. When a placement raises the share of
+ * GPUs in use above 70 %, the oldest jobs end.
  */
 final class Steady {
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();

@@ -12,9 +12,10 @@ import network.assay.coordinator.match.Request;
 import network.assay.coordinator.match.Tee;
 
 /**
- * Generates synthetic jobs from a seed. 55 % request one GPU model, 25 % either of two, and 20 %
- * any with enough memory. 70 % need one GPU, 12 % two, 10 % four and 8 % eight. A third require a
- * region, a tenth a TEE and a fifth a reputation. A tenth exclude a device and its provider.
+ * Generates synthetic jobs from a seed. About 55 % request one GPU model, 25 % either of two
+ * models, and 20 % any model with enough memory. 70 % need one GPU, 12 % two, 10 % four and 8 %
+ * eight. A third restrict the region, a tenth require a TEE and a fifth a minimum reputation. A
+ * tenth exclude one device and its provider.
  */
 final class Workload {
   private static final long GIB = 1L << 30;

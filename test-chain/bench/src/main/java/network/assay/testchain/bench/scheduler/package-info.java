@@ -1,6 +1,6 @@
 /**
- * {@code assay bench scheduler}: placements with GPU constraints per second, in one thread, on
- * seeded fleets and recorded arrivals.
+ * {@code assay bench scheduler}: measures how many jobs with GPU constraints one thread matches to
+ * offers per second, using synthetic fleets and recorded arrival times.
  */
 @NullMarked
 package network.assay.testchain.bench.scheduler;

@@ -5,7 +5,7 @@ record Rental(long atMs, long durationMs) {
   /** The hourly rent, in token base units. */
   static final long PER_HOUR = 600_000;
 
-  /** The rent for the time before the simulation ends. */
+  /** Returns the rent earned from {@code startMs} until the rental or the simulation ends. */
   long amount(long startMs, long endOfRunMs) {
     return PER_HOUR * Math.clamp(endOfRunMs - startMs, 0, durationMs) / Demand.HOUR_MS;
   }

@@ -6,8 +6,9 @@ import network.assay.contracts.protocol.inference.TokenPrices;
 /**
  * A hypothetical model that needs one GPU of 48 GB.
  *
- * @param inputPerS input tokens per second for one request at any load; likewise {@code outputPerS}
- * @param floor the lowest prices
+ * @param inputPerS input tokens per second for one request, at any load
+ * @param outputPerS output tokens per second for one request, at any load
+ * @param floor the lowest token prices at which the model is sold
  */
 public record ServedModel(
     String name, long loadMs, int slots, int inputPerS, int outputPerS, TokenPrices floor) {

@@ -14,7 +14,9 @@ import network.assay.oracle.verify.work.gemm.GemmCheck;
 import network.assay.testchain.bench.report.BenchReport.Goal;
 import network.assay.testchain.bench.report.Estimate;
 
-/** Measures the CPU time and memory that an oracle needs to check a GPU challenge's opening. */
+/**
+ * Measures the CPU time and memory that an oracle needs to check a GPU challenge's sampled rows.
+ */
 final class CheckTimes {
   private static final int WARM_SIZE = 2_048;
   private static final int WARM_CHECKS = 30;

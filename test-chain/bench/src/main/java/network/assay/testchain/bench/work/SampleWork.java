@@ -23,14 +23,15 @@ import network.assay.contracts.protocol.work.OperandGenerator;
 import network.assay.contracts.protocol.work.OperandGenerator.Matrix;
 
 /**
- * Sample matrix work in which only the opened rows are computed, because a CPU would need hours for
- * all. The other rows' roots are arbitrary, which does not change the cost of verification.
+ * Test data for checking matrix work: a commitment, a sample, and the sampled rows with proofs.
+ * Only the sampled rows are computed, because a CPU would need hours for all. The other rows' roots
+ * are arbitrary, which does not change the cost of verification.
  */
 record SampleWork(WorkCommit commit, MatrixDraw draw, byte[] opening) {
   static SampleWork of(int n) {
     Bytes32 seed = Keccak.hashUtf8("assay bench work " + n);
     MatrixDraw draw = MatrixDraw.of(seed, 1, Keccak.hashUtf8("rows to open"), MatrixDraw.ROUNDS, n);
-    // all three rounds are sampled
+    // The work has only as many rounds as a sample covers, so every round is sampled.
     List<SortedSet<Integer>> drawn = List.copyOf(draw.rows().values());
     List<Merkle.Tree> rounds = new ArrayList<>();
     List<SortedMap<Integer, int[]>> opened = new ArrayList<>();
