@@ -56,26 +56,27 @@ public interface Chain extends DeviceUse, TokenLedger {
 
   Bounds bounds();
 
-  /** Returns the coordinator's address, which is the Orders' matcher and sends transactions. */
+  /**
+   * Returns the coordinator's address, which sends its transactions and which orders name as {@code
+   * matcher}.
+   */
   Address self();
 
   /** Chain time: the newest block's timestamp, Unix seconds. */
   long nowS();
 
-  /** Keeps the chain's polling at its normal pace for a while. Makes no request. */
+  /** Postpones the slower polling of the chain that applies when idle. Makes no RPC request. */
   default void keepAwake() {}
 
-  /** The block interval, for margins and waits. */
+  /** Returns the chain's block interval, from which callers derive timeouts. */
   default BlockPace pace() {
     return BlockPace.UNKNOWN;
   }
 
-  /** The dispute court; empty if the deployment has none. */
   default Optional<Court> court() {
     return Optional.empty();
   }
 
-  /** The pauses that are in force. */
   Pauses pauses();
 
   /** Refuses a new job or rental with NEW_JOBS_PAUSED while its market is paused. */
@@ -106,13 +107,12 @@ public interface Chain extends DeviceUse, TokenLedger {
   /** The stored state of a job, NONE for an unknown one. */
   JobState state(long jobId);
 
-  /** Returns the market for metered jobs, or empty if the deployment has none. */
   default Optional<MeteredMarket> metered() {
     return Optional.empty();
   }
 
   /**
-   * Returns the market contract that handles offers of this unit.
+   * Returns the market contract for offers of this pricing unit (per job or per second).
    *
    * @throws ProtocolException with UNKNOWN_MARKET if there is none
    */
@@ -172,12 +172,11 @@ public interface Chain extends DeviceUse, TokenLedger {
   /** Returns whether the oracle's key was removed, which invalidates it in every epoch. */
   boolean isRemoved(Address oracle);
 
-  /** The stake behind an oracle's key; empty if the deployment has no such stake. */
+  /** Returns the oracle's stake, or empty if the deployment has no oracle staking. */
   default Optional<BigInteger> oracleStake(Address oracle) {
     return Optional.empty();
   }
 
-  /** A block's hash and timestamp. */
   record Block(Bytes32 hash, long timeS) {}
 
   /** Returns the first block at or after this time, or empty if there is none yet. */
@@ -189,8 +188,8 @@ public interface Chain extends DeviceUse, TokenLedger {
   }
 
   /**
-   * Builds the call that pays for an order and assigns it to the offer. A metered job also needs
-   * the device's Accept, so its call reverts with WrongSigner and only helps to find other errors.
+   * Builds the call that pays for an order and assigns it to the offer. For a metered job the call
+   * lacks the device's signature and reverts with WrongSigner, so it is useful only in simulation.
    */
   Call open(Order order, Payment payment, Offer offer, Signature offerSignature);
 
@@ -232,7 +231,7 @@ public interface Chain extends DeviceUse, TokenLedger {
 
   /**
    * Builds the call that delivers a FINAL job's result to the contract that ordered it. Returns
-   * empty if the delivery would be rejected now, or if the deployment has no router.
+   * empty if the delivery would be rejected now, or if the deployment does not support callbacks.
    */
   default Optional<Call> deliver(CallbackCalls.Shown shown) {
     return Optional.empty();

@@ -61,7 +61,10 @@ import network.assay.coordinator.pay.TransferAuthorization;
 public final class ContractsChain implements Chain, PaymentCalls {
   private static final int TX_INPUT_BYTES_MAX = 1 << 20;
 
-  /** Every job is verified. At this detection rate, the standing bond is three times the price. */
+  /**
+   * The assumed audit rate: every job. If audits detect half of all fraud (DETECTION_BPS), a
+   * provider's stake must be three times a job's price (BOND_BPS).
+   */
   private static final int AUDIT_BPS = 10_000;
 
   private static final int DETECTION_BPS = 5_000;
@@ -82,7 +85,6 @@ public final class ContractsChain implements Chain, PaymentCalls {
   private final AtomicReference<BlockPace> pace;
   private final Set<Address> contractsSeen = ConcurrentHashMap.newKeySet();
 
-  /** Creates a client that accepts only key signatures and has no limit on gas. */
   public ContractsChain(
       RpcEndpoints rpc, AssayContracts contracts, RevertReasons reasons, Address self) {
     this(
@@ -185,7 +187,8 @@ public final class ContractsChain implements Chain, PaymentCalls {
 
   @Override
   public void requireGas() {
-    // The sender's outlook includes pending transactions, but its balance may be old.
+    // Check the sender's gas forecast, which includes pending transactions. Its balance may be out
+    // of date, so also check the balance on chain.
     Optional<String> shortfall =
         outlook
             .get()
@@ -207,7 +210,7 @@ public final class ContractsChain implements Chain, PaymentCalls {
     }
     BigInteger priceMax =
         ask(() -> contracts.money().jobPriceMax(provider, AUDIT_BPS, DETECTION_BPS));
-    // Stake beyond the slash is not at risk, so a network with a smaller slash needs less.
+    // If the network's fraud penalty is below BOND_BPS, the same stake backs a higher price.
     return Optional.of(
         priceMax
             .multiply(BigInteger.valueOf(BOND_BPS))
@@ -366,7 +369,7 @@ public final class ContractsChain implements Chain, PaymentCalls {
     try {
       return inputText(txHash).map(SettlementCalls::parse);
     } catch (ProtocolException e) {
-      return Optional.empty(); // Another contract made the call, so its calldata is unknown.
+      return Optional.empty(); // The transaction is not a direct call of settle.
     }
   }
 
@@ -380,7 +383,6 @@ public final class ContractsChain implements Chain, PaymentCalls {
         .filter(text -> text.length() <= 2 * TX_INPUT_BYTES_MAX);
   }
 
-  /** Whether this coordinator's key sent a transaction. */
   public boolean hasSent(String txHash) {
     return transactionField(txHash, "from").filter(self().hex()::equalsIgnoreCase).isPresent();
   }

@@ -7,7 +7,7 @@ import network.assay.contracts.protocol.Address;
 public interface DeviceUse {
 
   /**
-   * Returns the device's volume so far: the sum of its jobs' prices, or of its metered jobs'
+   * Returns the device's total sales so far: the sum of its jobs' prices, or of its metered jobs'
    * escrows. An offer's volumeMax limits this sum.
    */
   BigInteger volumeOf(Address device);

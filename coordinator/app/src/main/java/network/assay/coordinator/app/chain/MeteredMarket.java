@@ -9,8 +9,8 @@ import network.assay.contracts.protocol.TopUp;
 import network.assay.coordinator.app.store.Call;
 
 /**
- * The operations that only the market for metered jobs has. Those that both markets share are in
- * {@link Chain}, which selects the market by the offer or the job id.
+ * The operations that only the market for metered jobs has. Operations shared with the fixed-price
+ * market are in {@link Chain}, which selects the market by the offer or the job id.
  */
 public interface MeteredMarket extends DeviceUse {
 
@@ -27,6 +27,6 @@ public interface MeteredMarket extends DeviceUse {
   /** Builds the consumer's call that ends a running job or session after a short notice. */
   Call stop(long jobId);
 
-  /** The escrow that the provider's free stake can still secure. */
+  /** Returns the largest further escrow amount that the provider's unlocked stake can back. */
   BigInteger escrowCovered(Address provider);
 }

@@ -6,7 +6,6 @@ import network.assay.coordinator.app.store.Call;
 /** Sends the coordinator's transactions, once per idempotency key even across crashes. */
 public interface Sender {
 
-  /** The outcome of a transaction. */
   sealed interface Sent {}
 
   /** The transaction was mined and succeeded. */
@@ -16,7 +15,7 @@ public interface Sender {
    * The transaction reverted, or will never be mined.
    *
    * @param txHash empty if nothing was mined
-   * @param reason the name of the contract's error or of the sender's own
+   * @param reason the error's name, from the contract or from the transaction sender
    * @param detail the error with its arguments
    */
   record Failed(String txHash, String reason, String detail) implements Sent {}

@@ -33,13 +33,13 @@ public final class Faucet {
 
   private static final long HOUR_MS = 3_600_000;
 
-  /** The default hourly limit on a development chain, which gives away at most 1 ETH. */
+  /** The default number of addresses funded per hour on a development chain (1 ETH in total). */
   private static final int DEVELOPMENT_PER_HOUR = 100;
 
   /** Outside development chains, one caller gets at most the hourly limit divided by this. */
   private static final int CALLER_SHARES = 10;
 
-  /** The faucet stops when the coordinator has gas for only this many calls, kept for sales. */
+  /** The faucet always leaves the coordinator enough gas for this many calls, to serve orders. */
   private static final int CALLS_KEPT = 50;
 
   private static final long TIMEOUT_S = 30;
@@ -65,7 +65,7 @@ public final class Faucet {
   private final LongSupplier clockMs;
   private final int perHour;
 
-  /** The caller that asked for each of this hour's addresses. */
+  /** Maps each address funded in the current hour to the caller that requested it. */
   private final Map<Address, String> given = new HashMap<>();
 
   private long hour;
@@ -102,7 +102,7 @@ public final class Faucet {
    * Funds an address at most once an hour. A repeated request returns the same transactions.
    *
    * @return the hash of the token transaction, followed by that of the gas transfer, if any
-   * @throws RefusedException with FAUCET_EMPTY, NOT_YET_INCLUDED or NOT_GIVEN
+   * @throws RefusedException for example with FAUCET_EMPTY, NOT_YET_INCLUDED or NOT_GIVEN
    */
   public List<String> give(Address to, boolean withGas, String caller) {
     if (withGas && !givesGas) {

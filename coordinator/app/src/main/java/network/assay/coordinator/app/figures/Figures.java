@@ -19,7 +19,7 @@ import network.assay.coordinator.app.store.Transaction;
  *
  * @param through the last block that was read
  * @param beginS when the first device was registered, or the span's start if there is none
- * @param seenSinceS the chain time at which recording of devices' online time began, if it has
+ * @param seenSinceS the chain time of the earliest record of a device being online, if any
  * @param revenue the revenue of the nodes that had an offer or a settled job; empty if none did
  * @param classes the statistics by device class, most seconds sold first
  * @param steps one entry for each interval of the span, including those without a settled job
@@ -73,7 +73,7 @@ public record Figures(
     }
   }
 
-  /** The whole span as one step. */
+  /** Returns the sales of the whole period, as a single interval. */
   public Step total() {
     return new Step(span.fromS(), sums, inference);
   }
@@ -94,7 +94,10 @@ public record Figures(
         .single();
   }
 
-  /** Computes the statistics. It reads {@code devices} last, so that can run in parallel. */
+  /**
+   * Computes the statistics. Queries run before {@code devices} is first called, so the caller can
+   * compute that value in parallel.
+   */
   static Figures of(Transaction tx, Span span, Through through, Supplier<DeviceUse> devices) {
     List<Step> steps = steps(tx, span);
     WorkCounts work = Work.of(tx, span, Optional.empty());

@@ -39,7 +39,10 @@ public final class FiguresFeed implements ChainHandler {
     this.inferenceMarkets = inferenceMarkets(at);
   }
 
-  /** Includes the market that an upgrade replaced, because it still clears its windows. */
+  /**
+   * Returns the current inference market's address and that of its predecessor, which still settles
+   * the sales made before the upgrade.
+   */
   private static Set<Address> inferenceMarkets(Deployment at) {
     return Stream.of(InferenceCalls.CONTRACT, InferenceCalls.PREVIOUS)
         .flatMap(name -> at.find(name).stream())

@@ -25,10 +25,9 @@ public final class FiguresService {
   private static final long KEPT_MS = 5_000;
   private static final int KEPT_MAX = 64;
 
-  /** The most hourly rows returned for a device, which exceeds the 35 days that are kept. */
+  /** The most hourly rows returned for a device. This covers all 35 days that are stored. */
   private static final int HOURS_MAX = 1_000;
 
-  /** The default length of a period. */
   private static final long STANDARD_S = 30 * 86_400L;
 
   private final Database database;
@@ -58,7 +57,7 @@ public final class FiguresService {
     return keep(asked, this::compute);
   }
 
-  /** Computes device time on a second connection, as it takes as long as all the rest. */
+  /** Computes the statistics. The slow device-time query runs on a second connection. */
   private Figures compute(Transaction tx, Span span, Figures.Through through) {
     try (ExecutorService thread = Executors.newVirtualThreadPerTaskExecutor()) {
       CompletableFuture<DeviceUse> use =
@@ -90,7 +89,6 @@ public final class FiguresService {
         asked);
   }
 
-  /** Returns the devices' statistics, highest revenue first. */
   public List<NodeLine> nodes(Asked asked, int max) {
     return keep(new Nodes(asked, max), (tx, span, through) -> NodeLine.of(tx, span, max), asked);
   }
@@ -106,7 +104,7 @@ public final class FiguresService {
 
   private record Reports(Asked span, int max) {}
 
-  /** The hourly reports, newest first. */
+  /** Returns the oracles' hourly telemetry reports, newest first. */
   public List<ReportLine> reports(Asked asked, int max) {
     return keep(new Reports(asked, max), (tx, span, _) -> ReportLine.of(tx, span, max), asked);
   }
@@ -117,7 +115,7 @@ public final class FiguresService {
     return keep(new Questions(asked), (tx, span, _) -> QuestionTotals.of(tx, span), asked);
   }
 
-  /** One device, with its scored hours newest first. */
+  /** One device's statistics, with its hourly telemetry scores, newest first. */
   public record Device(
       NodeLine node, WorkCounts work, List<DeviceHour> hours, Optional<MeasuredDay> measured) {}
 

@@ -52,7 +52,6 @@ public record NodeLine(
     return query(tx, span, null, max);
   }
 
-  /** Returns one device's statistics, or empty if it is not registered. */
   static Optional<NodeLine> of(Transaction tx, Span span, Address device) {
     return query(tx, span, device, 1).stream().findFirst();
   }
@@ -60,7 +59,7 @@ public record NodeLine(
   private static List<NodeLine> query(Transaction tx, Span span, @Nullable Address only, int max) {
     long fromS = span.fromS();
     long toS = span.toS();
-    // PostgreSQL applies a plain equality inside the subqueries too, but not one with an OR.
+    // Avoid OR here: PostgreSQL pushes only a plain equality down into the subqueries.
     String page = PAGE + (only == null ? "?::bytea IS NULL" : "d.device=?");
     String sql = "SELECT * FROM (" + page + ORDER + " LIMIT ?) d" + DeviceTotals.JOIN + ORDER;
     Map<Address, Figures.Time> times = DeviceTimes.of(tx, span, only);

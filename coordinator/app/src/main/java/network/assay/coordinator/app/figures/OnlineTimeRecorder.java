@@ -13,7 +13,7 @@ import network.assay.coordinator.app.store.Transaction;
 
 /**
  * Records how long devices are connected to this coordinator with an offer. It uses chain time, to
- * be comparable with job durations. These records are observations, and cannot be verified.
+ * be comparable with job durations. Others cannot verify these records.
  */
 public final class OnlineTimeRecorder {
   private final Database database;
@@ -25,6 +25,8 @@ public final class OnlineTimeRecorder {
   private final Map<Address, Long> since = new HashMap<>();
 
   /**
+   * Creates a recorder.
+   *
    * @param holder the unique id of this process
    * @param connected the devices that could take a job
    * @param sellingTokens the devices with an inference offer

@@ -10,7 +10,6 @@ import network.assay.contracts.protocol.ProtocolException;
  * @param stepS the length of one interval in its time series
  */
 public record Span(long fromS, long toS, long stepS) {
-  /** The longest period: 366 days. */
   public static final long SECONDS_MAX = 366L * 86_400;
 
   private static final int STEPS_MAX = 62;

@@ -12,9 +12,9 @@ import network.assay.contracts.service.stats.JobTally;
 import network.assay.coordinator.app.store.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/** Stores the jobs' tallies, with an undo log for chain reorganisations. */
+/** Stores each job's {@link JobTally}, with an undo log for chain reorganisations. */
 final class TallyRows {
-  /** The undo log's depth. Followers roll back 128 blocks, or up to 5,120 on a fast chain. */
+  /** The blocks kept in the undo log. This must exceed the deepest rollback of a chain follower. */
   private static final int UNDO_BLOCKS = 6_000;
 
   private static final String PUT =

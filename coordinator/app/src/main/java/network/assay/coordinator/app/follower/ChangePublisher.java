@@ -25,7 +25,7 @@ public final class ChangePublisher implements JobProjection.Changed {
     changedDevices.forEach(device -> devices.add(device.hex()));
   }
 
-  /** Publishes the collected changes. Call it after their transaction has committed. */
+  /** Publishes the collected changes. Call it after the database transaction has committed. */
   public synchronized void committed() {
     notifier.publish("device", List.copyOf(devices));
     notifier.publish("job", List.copyOf(jobs));

@@ -15,8 +15,8 @@ import network.assay.coordinator.app.store.Results;
 import network.assay.coordinator.app.store.Transaction;
 
 /**
- * Applies the chain's events to the attempts, in the same database transaction as the chain
- * follower's checkpoint.
+ * Updates the stored job attempts from chain events. The updates share a database transaction with
+ * the chain follower's record of the last processed block.
  */
 public final class JobProjection {
 
@@ -35,9 +35,6 @@ public final class JobProjection {
     this(changed, Optional.empty());
   }
 
-  /**
-   * @param rebuilder recovers orders from the chain after the database was lost
-   */
   public JobProjection(Changed changed, Optional<OrderRecovery> rebuilder) {
     this.changed = changed;
     this.rebuilder = rebuilder;

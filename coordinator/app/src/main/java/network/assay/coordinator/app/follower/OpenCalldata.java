@@ -35,7 +35,10 @@ public record OpenCalldata(
     return single(input, orderHash, offerHash, market).or(() -> inBatch(input, orderHash, market));
   }
 
-  /** {@code openBatch} begins with an array whose items begin with an Order and its signature. */
+  /**
+   * Finds the order in {@code openBatch} calldata. Its first argument is an array whose items each
+   * begin with an Order and its signature.
+   */
   private static Optional<OpenCalldata> inBatch(
       byte[] input, Bytes32 orderHash, Eip712Domain market) {
     int order = Order.TYPE.fields().size();
@@ -128,7 +131,10 @@ public record OpenCalldata(
     return found.digest(market).equals(hash.get()) ? Optional.of(found) : Optional.empty();
   }
 
-  /** Reads the offer's signature. It is empty for openAccepted, which has an inputRoot here. */
+  /**
+   * Reads the offer's signature. Returns empty for openAccepted, whose argument at this position is
+   * the inputRoot instead.
+   */
   private static Optional<Signature> offerSignature(
       byte[] input, int word, Offer offer, Eip712Domain market) {
     try {

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Recovers this coordinator's orders after a database loss, from the calldata of the transactions
- * that opened them. That is enough for the keeper to see each job paid or refunded, and for agents
- * to deliver results. A specification is restored when the consumer or the agent resends it.
+ * that opened them. With that data, the coordinator can get each job paid or refunded, and agents
+ * can deliver results. A specification is restored when the consumer or the agent resends it.
  */
 public final class OrderRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(OrderRecovery.class);
@@ -28,7 +28,8 @@ public final class OrderRecovery {
   }
 
   /**
-   * Stores an unknown order if it names this matcher and its block is in the recovery range.
+   * Stores an unknown order if it names this coordinator as its matcher, and was opened no later
+   * than block {@link Recovery#rebuildTo}.
    *
    * @param all all events of the block, one of which names the job's offer
    * @return whether the order was recovered

@@ -36,7 +36,6 @@ public record QuoteRequest(
         Optional.ofNullable(budget).map(amount -> amount.toBigInteger(96)));
   }
 
-  /** Parses a grade from its name or its numeric code. */
   public static Grade parseGrade(String text) {
     try {
       return text.chars().allMatch(Character::isDigit)
