@@ -88,7 +88,7 @@ public final class BundleAssembler {
             EvidenceBundle.oracleNonce(nonces),
             commit.jobId(),
             commit.digest(signer.market()));
-    // The oracles issued the nonces after the Accept. Their timestamps are in chain time.
+    // The evidence must not predate the oracles' nonces, whose timestamps are in chain time.
     long notBeforeS = nonces.stream().mapToLong(SignedNonce::issuedAt).max().orElse(0);
     if (ticket.spec().isAttestedContainer()) {
       return tee.containers()

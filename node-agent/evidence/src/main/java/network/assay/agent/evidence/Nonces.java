@@ -12,7 +12,7 @@ import network.assay.contracts.protocol.EvidenceBundle.SignedNonce;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.TelemetryNonce;
 
-/** Encodes section 11 of the bundle: the nonces that prove that telemetry was not precomputed. */
+/** Encodes the oracles' nonces (bundle section 11), which prove that telemetry is fresh. */
 public final class Nonces {
   private Nonces() {}
 

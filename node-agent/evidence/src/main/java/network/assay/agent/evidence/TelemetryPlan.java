@@ -5,15 +5,16 @@ import network.assay.contracts.protocol.EvidenceBundle;
 /**
  * The intervals for sampling and signing telemetry. A long job is sampled less often, so that its
  * telemetry fits in the bundle with the largest input and result.
- *
- * @param sampleMs milliseconds between samples
- * @param batchMs milliseconds between batches
  */
 public record TelemetryPlan(long sampleMs, long batchMs) {
-  /** Bundle 4 MiB − ciphertext 3 MiB − input 256 KiB − a margin for everything else. */
+  /**
+   * The space for samples in a 4 MiB bundle, after a 3 MiB result, a 256 KiB input and the rest.
+   */
   static final long SAMPLE_BYTES_MAX = 384L * 1024;
 
-  /** Half of a bundle's limit on batches, because restarts add more. */
+  /**
+   * The planned maximum of batches. It is half the bundle's limit, because restarts add batches.
+   */
   static final int BATCHES_MAX = EvidenceBundle.BATCHES_MAX / 2;
 
   private static final int HOST_BYTES = 37;

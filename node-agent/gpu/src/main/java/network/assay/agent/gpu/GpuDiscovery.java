@@ -14,9 +14,7 @@ import network.assay.contracts.protocol.TelemetrySample;
 public final class GpuDiscovery {
   private GpuDiscovery() {}
 
-  /**
-   * Returns the GPUs, or a {@link NoGpu} with each method's failure. A missing driver is no error.
-   */
+  /** Returns the GPUs or, if none is found, a {@link NoGpu} that lists why each method failed. */
   public static Gpu open() {
     DriverRoot.load(
         Path.of(System.getenv().getOrDefault("NVIDIA_DRIVER_ROOT", "/run/nvidia/driver")),
@@ -71,11 +69,7 @@ public final class GpuDiscovery {
   interface Vendor {
     List<String> command();
 
-    /**
-     * Parses the tool's output.
-     *
-     * @throws IllegalArgumentException if the output is malformed
-     */
+    /** Parses the tool's output, or throws IllegalArgumentException if it is malformed. */
     List<Said> read(String printed);
   }
 }

@@ -16,7 +16,10 @@ public record NoGpu(String reason) implements Gpu {
     return List.of();
   }
 
-  /** Whether no GPU is listed because of a driver update. Running containers keep their GPUs. */
+  /**
+   * Returns whether no GPU was found because the driver was updated, so that its library and kernel
+   * module differ in version. Running containers keep their GPUs.
+   */
   public boolean isDriverUpdated() {
     return reason.contains(NvmlReturn.describe(NvmlReturn.VERSION_MISMATCH));
   }

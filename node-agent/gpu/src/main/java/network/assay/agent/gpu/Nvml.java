@@ -38,7 +38,7 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
 
   private static final String LIBRARY = "libnvidia-ml.so.1";
   private static final int CARDS_MAX = TelemetrySample.GPUS_MAX;
-  // NVML_DEVICE_UUID_V2_BUFFER_SIZE and NVML_DEVICE_NAME_V2_BUFFER_SIZE, both 96.
+  // The size of NVML's buffers for a device's UUID and name (NVML_DEVICE_*_V2_BUFFER_SIZE).
   private static final int TEXT_BYTES = 96;
   private static final int TEMPERATURE_GPU = 0;
 
@@ -76,7 +76,7 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
     return open(LIBRARY);
   }
 
-  @SuppressWarnings("restricted") // loading the driver's library is what this class is for
+  @SuppressWarnings("restricted") // Loading the driver's library is a restricted call.
   static Gpu open(String library) {
     SymbolLookup lookup;
     try {
@@ -125,7 +125,7 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
           MemorySegment device = handle.get(ADDRESS, 0);
           cards.add(card(nvml, device, arena));
         } else if (code != NvmlReturn.NO_PERMISSION) {
-          // A lost GPU keeps its place, so that the later ones keep their numbers.
+          // Add a placeholder for an unreachable GPU, so later GPUs keep their indexes.
           cards.add(new Card(MemorySegment.NULL, "", "unreachable GPU"));
         }
       }
@@ -261,7 +261,7 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
     long util =
         ok(nvml.utilizationRates(device, out)) ? scaled(out.get(JAVA_INT, 0), 10) : UNKNOWN_U32;
     long power = ok(nvml.powerUsage(device, out)) ? scaled(out.get(JAVA_INT, 0), 1) : UNKNOWN_U32;
-    // nvmlMemory_t: total at 0, free at 8, used at 16.
+    // The byte offsets in nvmlMemory_t are 0 for total, 8 for free and 16 for used memory.
     long memoryKiB = ok(nvml.memoryInfo(device, out)) ? out.get(JAVA_LONG, 16) >>> 10 : UNKNOWN_U64;
     long temperature =
         ok(nvml.temperature(device, TEMPERATURE_GPU, out))

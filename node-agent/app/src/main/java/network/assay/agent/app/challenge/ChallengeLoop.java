@@ -190,7 +190,8 @@ public final class ChallengeLoop implements AutoCloseable {
   }
 
   /**
-   * Sends a passed challenge's results to the coordinator, and retries until the next challenge.
+   * Sends a passed challenge's results to the coordinator, with a limited number of retries. It
+   * runs in its own thread, so that it does not delay the next challenge.
    */
   private void tell(ChallengeAnswer.Said said, long of) {
     for (int i = 0; i < TELLS_MAX && !closed && slot == of; i++) {

@@ -364,7 +364,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
             new RunOptions(job.features(), secrets, setup, volume(), !isRepeated(ticket.spec())));
   }
 
-  /** Returns whether other machines must reproduce the job's result. */
+  /** Returns whether other nodes, which may run an older release, must reproduce the result. */
   static boolean isRepeated(JobSpec spec) {
     return spec.replicas().isPresent()
         || spec.container().orElseThrow().has(ContainerFeature.REPLAYED);

@@ -170,7 +170,10 @@ final class JobEffects {
     return new KeptJob(job, evidence);
   }
 
-  /** Answers the on-chain requests for matrix entries. One failure does not block the others. */
+  /**
+   * Answers the on-chain demands for entries of the matrix product. Each demand has its own
+   * deadline, so a failed answer must not block the others.
+   */
   private void answerDemands() throws PortException, InterruptedException {
     PortException failure = null;
     for (Chain.Demand demand : ports.chain().demands(ticket)) {

@@ -185,7 +185,10 @@ public final class OfferPublisher {
     return trouble;
   }
 
-  /** Withdraws the offer by publishing a newer offer that allows zero concurrent jobs. */
+  /**
+   * Withdraws the offer by publishing a newer offer that allows zero concurrent jobs. The higher
+   * nonce prevents a replay of the old offer.
+   */
   private boolean withdraw(long chainTimeS) throws PortException {
     if (withdrawn && !forgotten) {
       return false;

@@ -64,7 +64,10 @@ final class Worker {
     }
   }
 
-  /** Returns a function that encrypts log lines for the consumer, if the job's log is private. */
+  /**
+   * Returns a function that encrypts log lines for the consumer, if the job asks for that. The
+   * coordinator makes all logs public.
+   */
   private static Optional<UnaryOperator<String>> seal(Ticket ticket) {
     Order order = ticket.order();
     return ticket.spec().hasSealedLog()

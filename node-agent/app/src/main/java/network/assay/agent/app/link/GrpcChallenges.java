@@ -34,7 +34,7 @@ public final class GrpcChallenges {
   private static final int AWAIT_S = 30;
   private static final int CALL_S = 20;
 
-  /** The timeout of an opening, whose check may be queued behind those of other devices. */
+  /** The timeout for uploading sampled values. The oracle may check other devices first. */
   private static final int OPENING_S = 600;
 
   private static final int CHUNK_WAIT_S = 60;
@@ -111,7 +111,7 @@ public final class GrpcChallenges {
     }
   }
 
-  /** Starts the upload of an opening. */
+  /** Starts the upload of an opening: the values that the oracles sampled, with their proofs. */
   public Upload open(ReceivedChallenge to, Address device, List<Signed<ChallengeReveal>> reveals)
       throws PortException {
     BlockingClientCall<ChallengeChunk, SignedStruct> call =

@@ -82,7 +82,7 @@ public final class GrpcCoordinator implements Coordinator, AutoCloseable {
   private final GrpcObjects objects;
 
   /**
-   * Opens its first channel.
+   * Creates the client and opens its main channel.
    *
    * @param relays opens a channel to the port at which the coordinator relays services
    */

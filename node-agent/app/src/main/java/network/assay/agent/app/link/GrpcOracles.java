@@ -31,7 +31,7 @@ import network.assay.contracts.wire.SignedStruct;
 import network.assay.contracts.wire.TelemetryBatchMessage;
 import network.assay.contracts.wire.TelemetryNonceRequest;
 
-/** Oracles over gRPC: their addresses can change, and their TLS pins come from the chain. */
+/** The gRPC client for the oracles. It authenticates each by its TLS key's hash on chain. */
 public final class GrpcOracles implements Oracles, AutoCloseable {
   /** The size of an upload chunk, below the protocol's message limit of 256 KiB. */
   private static final int CHUNK_BYTES = 192 * 1024;
@@ -46,11 +46,6 @@ public final class GrpcOracles implements Oracles, AutoCloseable {
   /** The cache key of a channel. A rotated TLS key needs a new channel to the same endpoint. */
   private record Peer(Endpoint endpoint, Bytes32 pin) {}
 
-  /**
-   * Creates the client. No connection is made before the first call.
-   *
-   * @param endpoints the endpoints, keyed by each oracle's signing address
-   */
   public GrpcOracles(Map<Address, Endpoint> endpoints, Channels channels, Address device) {
     this.endpoints = Map.copyOf(endpoints);
     this.channels = channels;
@@ -70,7 +65,7 @@ public final class GrpcOracles implements Oracles, AutoCloseable {
         });
   }
 
-  /** The configured addresses, by signing key. */
+  /** Returns the oracles' network endpoints, keyed by each oracle's signing address. */
   public Map<Address, Endpoint> endpoints() {
     return endpoints;
   }
@@ -220,7 +215,7 @@ public final class GrpcOracles implements Oracles, AutoCloseable {
       return reveals;
     } catch (StatusException e) {
       if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-        return List.of(); // Older oracles insist only on their own sample.
+        return List.of(); // Older oracles lack this call, and need only their own sample.
       }
       throw Wire.failed(name(oracle), e);
     }

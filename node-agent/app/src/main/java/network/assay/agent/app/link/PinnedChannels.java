@@ -27,7 +27,7 @@ public final class PinnedChannels implements Channels {
         .build();
   }
 
-  /** A channel to the relay of services. */
+  /** Opens a channel to the coordinator's relay, which forwards requests to rentals' services. */
   public static ManagedChannel openRelay(Endpoint endpoint, Bytes32 pin) {
     return ServiceRelayClient.channel(endpoint.host(), endpoint.port(), pin);
   }

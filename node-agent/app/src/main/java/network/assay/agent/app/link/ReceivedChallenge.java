@@ -9,7 +9,7 @@ import network.assay.contracts.protocol.Committee;
 /** An oracle's challenge, with its signature checked. */
 public record ReceivedChallenge(
     Committee committee, Address oracle, Signed<ChallengeNonce> nonce, ClassProfile profile) {
-  /** Whether the other oracle's challenge has the same epoch, slot and profile. */
+  /** Returns whether another oracle's challenge has the same committee, time slot and profile. */
   public boolean isWith(ReceivedChallenge other) {
     return committee.epoch() == other.committee().epoch()
         && nonce.message().slot() == other.nonce().message().slot()

@@ -25,9 +25,9 @@ import network.assay.contracts.protocol.payment.Sessions;
 import network.assay.contracts.protocol.payment.Voucher;
 
 /**
- * Tracks the open sessions, their deadlines and what each owes. The coordinator is not trusted:
- * escrow and deadline are read from the chain, and the consumer's highest voucher must cover all
- * served requests and the new one.
+ * Tracks the open sessions, which are prepaid budgets for many requests, and the amount owed in
+ * each. The coordinator is not trusted: escrow and deadline are read from the chain, and the
+ * consumer's highest voucher must cover all served requests and the new one.
  */
 final class SessionBook {
   /** The most concurrent sessions of a device, which its offer also states. */
@@ -71,7 +71,7 @@ final class SessionBook {
    * Creates a book without sessions.
    *
    * @param provider the payee of the vouchers
-   * @param nowS the approximate chain time, which suffices because a voucher outlasts its session
+   * @param nowS the chain time; an estimate suffices, as vouchers stay redeemable after a session
    */
   SessionBook(
       DeviceSigner signer,
@@ -109,7 +109,7 @@ final class SessionBook {
     return signer.accept(new Accept(jobId, orderHash, offerHash, Bytes32.ZERO)).signature();
   }
 
-  /** Returns the oldest session, preferring one without a voucher, since opening one is free. */
+  /** Picks the oldest session to evict. It prefers unpaid sessions, which cost nothing to open. */
   private long toEvict() {
     for (Map.Entry<Long, Session> entry : sessions.entrySet()) {
       if (entry.getValue().owed.signum() == 0) {
@@ -182,7 +182,6 @@ final class SessionBook {
     }
   }
 
-  /** Removes a session that has ended and has nothing left to claim. */
   void forget(long jobId) {
     synchronized (sessions) {
       sessions.remove(jobId);

@@ -57,7 +57,6 @@ public final class SessionLoop implements AutoCloseable {
   private static final int REFUSAL_CHARS_MAX = 512;
   private static final long AGAIN_MS = 1_000;
 
-  /** The interval between checks for unredeemed vouchers. */
   private static final long CLAIMS_S = 15;
 
   /** One thread per core. More would only wait for a model and use memory. */
@@ -77,11 +76,6 @@ public final class SessionLoop implements AutoCloseable {
   private final ExecutorService workers = Executors.newFixedThreadPool(THREADS);
   private final TaskGroup tasks = new TaskGroup("sessions");
 
-  /**
-   * Creates the loop without starting it.
-   *
-   * @param terms terms that include a {@code pricePerRequest}
-   */
   SessionLoop(
       ManagedChannel channel,
       OfferTerms terms,
@@ -151,7 +145,7 @@ public final class SessionLoop implements AutoCloseable {
     }
   }
 
-  /** Vouchers are claimed while the coordinator is unreachable, too. */
+  /** Redeems overdue vouchers. It runs before connecting, so it works without the coordinator. */
   private void claimVouchers() throws InterruptedException {
     try {
       claims.step(chain.chainTimeS());

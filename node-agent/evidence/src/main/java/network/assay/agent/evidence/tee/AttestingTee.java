@@ -35,7 +35,7 @@ public final class AttestingTee implements Tee {
     List<Collateral.Item> at(Instant at) throws PortException;
   }
 
-  /** Creates a TEE whose evidence is the host's quote, followed by that of each companion. */
+  /** Creates a TEE whose evidence is the host's quote, followed by the companions' evidence. */
   public AttestingTee(
       ReportSource source, CollateralSource collateral, Clock clock, List<Companion> companions) {
     this(source, collateral, clock, companions, false);
@@ -69,7 +69,9 @@ public final class AttestingTee implements Tee {
     return evidence;
   }
 
-  /** The GPUs answer first, so that the host's quote can cover their reports. */
+  /**
+   * Attests a container run. The GPUs report first, so the host's quote can cover their reports.
+   */
   private List<Evidence> quoteRun(Bytes32 run) throws PortException {
     List<Evidence> gpus = new ArrayList<>();
     List<Companion> others = new ArrayList<>();

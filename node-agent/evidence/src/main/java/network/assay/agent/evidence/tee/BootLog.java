@@ -17,16 +17,16 @@ import network.assay.oracle.verify.attest.eventlog.EventLog;
  * registers that the hardware signed.
  */
 public final class BootLog implements Companion {
-  /** The log's area that ACPI's table CCEL points to (Linux ≥ 6.3), padded to its full size. */
+  /** A TDX guest's event log, from the ACPI table CCEL (Linux ≥ 6.3). It has trailing padding. */
   public static final Path CCEL = Path.of("/sys/firmware/acpi/tables/data/CCEL");
 
   /** The TPM's log in securityfs. */
   public static final Path TPM = Path.of("/sys/kernel/security/tpm0/binary_bios_measurements");
 
-  /** Half of a bundle's 256 KiB for attestation. Logs with a full DBX reach about 100 kB. */
+  /** Half of a bundle's attestation limit. A log with UEFI's revocation list is about 100 kB. */
   public static final int LOG_BYTES_MAX = 128 * 1024;
 
-  /** The limit on the log area, usually 64 KiB to 1 MiB with padding after the last event. */
+  /** The size limit of the log file with its padding. The file usually has 64 KiB to 1 MiB. */
   private static final int AREA_BYTES_MAX = 4 << 20;
 
   private final Path file;

@@ -21,14 +21,12 @@ public interface Companion {
    */
   List<Evidence> beside(Bytes32 binding) throws PortException;
 
-  /**
-   * Returns the companion that requests each GPU's report with a nonce derived from the binding.
-   */
+  /** Returns a source of GPU reports, whose nonce is derived from the host's report data. */
   static Companion gpus(DeviceReports cards) {
     return new Gpus(cards);
   }
 
-  /** See {@link #gpus}. */
+  /** Supplies an attestation report of each GPU. */
   record Gpus(DeviceReports cards) implements Companion {
     @Override
     public List<Evidence> beside(Bytes32 binding) throws PortException {

@@ -24,7 +24,7 @@ public final class ConfigFsTsm implements ReportSource {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigFsTsm.class);
   private static final int TRIES_MAX = 3;
 
-  /** The size limit of a blob. A quote with its chain has about 8 kB, SNP certificates 10 kB. */
+  /** The read limit. A quote with its chain is about 8 kB, and SNP certificates about 10 kB. */
   private static final int BLOB_BYTES_MAX = 128 * 1024;
 
   private static final int LINE_BYTES_MAX = 128;

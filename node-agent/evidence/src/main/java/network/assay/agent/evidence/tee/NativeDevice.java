@@ -13,7 +13,7 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 
 /** A device file accessed with libc's open, ioctl and close, through the foreign function API. */
-@SuppressWarnings("restricted") // the only native calls of this module
+@SuppressWarnings("restricted") // Native calls are restricted methods.
 final class NativeDevice implements AutoCloseable {
   private static final int O_RDWR = 2;
   private static final int O_CLOEXEC = 0x80000;
@@ -61,7 +61,6 @@ final class NativeDevice implements AutoCloseable {
         .orElseThrow(() -> new IllegalStateException("the C library has no " + name));
   }
 
-  /** Opens a device for reading and writing. */
   static NativeDevice open(String path) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = arena.allocate(STATE);

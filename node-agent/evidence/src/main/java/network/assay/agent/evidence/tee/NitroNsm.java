@@ -23,7 +23,7 @@ import network.assay.oracle.verify.attest.Family;
 public final class NitroNsm implements ReportSource {
   public static final Path DEVICE = Path.of("/dev/nsm");
 
-  /** {@code _IOWR(0x0A, 0, struct nsm_message)}: two iovecs, 32 bytes. */
+  /** The ioctl request code {@code _IOWR(0x0A, 0, struct nsm_message)}, for a 32-byte message. */
   private static final long REQUEST = 0xC0200A00L;
 
   private static final int ANSWER_BYTES_MAX = 0x3000;
@@ -40,11 +40,7 @@ public final class NitroNsm implements ReportSource {
     this.module = module;
   }
 
-  /**
-   * Opens this machine's security module.
-   *
-   * @throws PortException if the machine is not a Nitro enclave
-   */
+  /** Opens the security module, or throws if this machine is not a Nitro enclave. */
   public static NitroNsm open() throws PortException {
     if (!Files.exists(DEVICE)) {
       throw new PortException(

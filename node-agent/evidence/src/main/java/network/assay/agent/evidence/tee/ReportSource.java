@@ -19,6 +19,5 @@ public interface ReportSource {
    */
   Evidence report(byte[] reportData) throws PortException;
 
-  /** Returns a one-line description for status output. */
   String describe();
 }

@@ -14,12 +14,11 @@ import network.assay.oracle.verify.attest.compose.TpmNonce;
 
 /**
  * Adds a TPM quote to the host's evidence, with the attestation key's public area and certificates,
- * the quoted registers and their event log. The quote's qualifying data is derived from the
- * binding. The format is go-tpm-tools' Attestation message (proto/attest.proto), which oracles
- * parse.
+ * the quoted registers and their event log. The quote's nonce is derived from the host's report
+ * data. The format is go-tpm-tools' Attestation message (proto/attest.proto).
  */
 public final class TpmCompanion implements Companion {
-  /** A quote is retried up to this limit if the registers change while it is taken. */
+  /** The most attempts at a quote. An attempt fails if the registers change during it. */
   private static final int TRIES_MAX = 3;
 
   private static final int CERTIFICATES_MAX = 7;

@@ -16,7 +16,7 @@ import network.assay.agent.execute.PortException;
 public final class TpmQuote {
   public static final Path DEVICE = Path.of("/dev/tpmrm0");
 
-  /** Where Azure's confidential VMs keep their attestation key. */
+  /** The persistent TPM handle of the attestation key on Azure's confidential VMs. */
   public static final int AZURE_AK = 0x81000003;
 
   private static final int SESSIONS = 0x8002;
@@ -46,14 +46,10 @@ public final class TpmQuote {
    * @param attested TPMS_ATTEST
    * @param signature TPMT_SIGNATURE
    */
-  @SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
+  @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
   public record Quote(byte[] attested, byte[] signature) {}
 
-  /**
-   * Opens this machine's TPM for quotes with the given persistent attestation key.
-   *
-   * @throws PortException if there is no TPM
-   */
+  /** Opens the TPM for quotes with the key at this persistent handle. Throws if there is no TPM. */
   public static TpmQuote open(int key) throws PortException {
     return new TpmQuote(device(), key);
   }

@@ -20,7 +20,6 @@ interface TsmFiles {
 
   void remove(Path entry) throws IOException;
 
-  /** Returns the implementation that uses the real file system. */
   static TsmFiles real() {
     return new TsmFiles() {
       @Override

@@ -152,7 +152,7 @@ final class SimulatorCertificates {
     return new AuthorityKeyIdentifier(keyId(key).getKeyIdentifier());
   }
 
-  /** The SGX extension of a PCK certificate. */
+  /** Builds the PCK certificate's SGX extension, which describes the platform and its TCB. */
   private DERSequence platform() {
     ASN1EncodableVector tcb = new ASN1EncodableVector();
     for (int i = 1; i <= 16; i++) {

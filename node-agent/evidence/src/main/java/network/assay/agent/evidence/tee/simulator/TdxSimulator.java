@@ -52,7 +52,7 @@ public final class TdxSimulator {
     this.certificates = new SimulatorCertificates(secret, pck, tcb);
   }
 
-  /** DER of the root certificate. */
+  /** Returns the root certificate in DER. */
   public byte[] root() {
     return certificates.root();
   }
@@ -61,16 +61,12 @@ public final class TdxSimulator {
     return SimulatorCertificates.pem(certificates.root());
   }
 
-  /**
-   * Returns a simulated quote.
-   *
-   * @param reportData at most 64 bytes, which are padded with zeros
-   */
+  /** Returns a simulated quote. The report data is padded with zeros to its limit of 64 bytes. */
   public byte[] quote(byte[] reportData) {
     return quote(reportData, new byte[0]);
   }
 
-  /** A quote of a VM with this MRCONFIGID, in which dstack measures its application. */
+  /** Returns a quote with this MRCONFIGID, the field in which dstack records its application. */
   public byte[] quote(byte[] reportData, byte[] configId) {
     byte[] signed =
         ByteBuffer.allocate(48 + REPORT_BYTES)
@@ -138,7 +134,7 @@ public final class TdxSimulator {
     return bytes(out);
   }
 
-  /** Builds the quoting enclave's report, whose report data hashes the attestation key and auth. */
+  /** Builds the quoting enclave's report, with a hash of the attestation key and {@code auth}. */
   private byte[] qeReport(byte[] auth) {
     ByteBuffer out = little(QE_REPORT_BYTES);
     out.put(0, SimulatorCertificates.CPU_SVN);
