@@ -19,11 +19,11 @@ public sealed interface Assessment {
         .reduce((first, last) -> last);
   }
 
-  /** The bundle failed intake. No honest oracle acknowledges it, and it leads to no verdict. */
+  /** The bundle failed the intake checks, so it gets no acknowledgement and no verdict. */
   record Unusable(List<Checked> findings) implements Assessment {}
 
   /**
-   * A verdict, with the leaf that commits to its evidence.
+   * A verdict, with the Merkle leaf that commits to its evidence.
    *
    * @param verdict INCONCLUSIVE while evidence is missing; the caller may assess the job again
    */

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BundleIntake {
 
-  /** The most rows of a maximum-length input: one token per byte, plus two per passage. */
+  /** The row limit of an embeddings job (a row per token): one per input byte, two per passage. */
   public static final long ROWS_MAX = Passages.INPUT_BYTES_MAX + 2L * Passages.PASSAGES_MAX;
 
   private final ChainJob job;
@@ -47,7 +47,8 @@ public final class BundleIntake {
    * Prepares the intake of one bundle.
    *
    * @param markets provides the EIP-712 domain of the job's Order, Offer and Accept
-   * @param nowS the chain time for an Ack, or empty for a verdict, which must not depend on time
+   * @param nowS the chain time when checking for an acknowledgement. It is empty when checking for
+   *     a verdict, which must not depend on the time.
    */
   private BundleIntake(
       ChainJob job, Markets markets, @Nullable AttestedJobs hardware, OptionalLong nowS) {
@@ -91,7 +92,7 @@ public final class BundleIntake {
   }
 
   /**
-   * Checks a bundle for an Ack, including the TEE evidence of an ATTESTED Order.
+   * Checks whether a bundle may be acknowledged, including any TEE evidence that was ordered.
    *
    * @param nowS the chain time, which limits how long a metered job can have run since its Accept
    */
@@ -197,8 +198,8 @@ public final class BundleIntake {
   }
 
   /**
-   * Oracles cannot re-run a container. Unless it is replayed, replicated or attested, it is refused
-   * at any grade that claims verification.
+   * Checks that the ordered grade fits the workload. Oracles cannot re-run an arbitrary container,
+   * so it needs grade ACCEPTED unless it is a replayable program, replicated or attested.
    */
   private Finding grade(EvidenceBundle bundle, JobSpec spec) {
     boolean container = spec.container().isPresent();

@@ -30,7 +30,6 @@ public record ChainJob(
     long acceptedAt,
     Optional<Metering> metering) {
 
-  /** A job with a fixed price. */
   public ChainJob(
       long jobId,
       JobState state,

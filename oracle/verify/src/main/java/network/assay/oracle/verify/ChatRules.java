@@ -15,7 +15,7 @@ import network.assay.oracle.verify.work.Band;
 import network.assay.oracle.verify.work.ChatReplay;
 import network.assay.oracle.verify.work.ModelRunner;
 
-/** The rules for chat jobs. Each oracle receives the whole answer and checks it in one pass. */
+/** The rules for chat jobs. Each oracle checks the whole answer with one run of the model. */
 final class ChatRules implements WorkRules {
 
   @Override

@@ -6,47 +6,47 @@ public enum Check {
   BUNDLE(Kind.INTAKE),
   /** The job's on-chain state is RUNNING or COMMITTED, so it has not been reported yet. */
   JOB_STATE(Kind.INTAKE),
-  /** The order and offer are those the job was opened with. */
+  /** The bundle's Order and Offer match the hashes that the job has on chain. */
   AGREEMENT(Kind.INTAKE),
   /** The specification matches the Order's hash, and this version can parse it. */
   SPECIFICATION(Kind.INTAKE),
-  /** The device accepted this job with its input. */
+  /** The device signed an Accept message for this job and this input. */
   ACCEPT(Kind.INTAKE),
-  /** The device committed to work for this job. */
+  /** The device signed a WorkCommit (the Merkle roots of its work) that fits this job. */
   WORK_COMMIT(Kind.INTAKE),
   /** The input is the one that the specification names. */
   INPUT(Kind.INTAKE),
-  /** The sealed result is the one committed to. */
+  /** The encrypted result matches the length and the root in the WorkCommit. */
   CIPHERTEXT(Kind.INTAKE),
-  /** The container's evidence matches the declared image and outputs, with a payable exit code. */
+  /** The container ran the ordered image, wrote the declared outputs and exited as required. */
   CONTAINER(Kind.INTAKE),
-  /** Seed, size, operands and result of matrix work are those of the job. */
+  /** The WorkCommit's seed, sizes and operands, and the result's size, match the matrix job. */
   MATRIX(Kind.INTAKE),
-  /** The commit has the expected number of training states, and the last one is the result. */
+  /** The WorkCommit's number of checkpoints and the result's size match the training plan. */
   TRAINING(Kind.INTAKE),
-  /** This build verifies the grade that was ordered. */
+  /** This oracle supports the verification grade that was ordered. */
   GRADE(Kind.DECISIVE),
   /** This oracle can run the model in the precision that was ordered. */
   MODEL(Kind.DECISIVE),
-  /** The committed numbers of units and rows match the input. */
+  /** The WorkCommit's numbers of passages (units) and tokens (rows) match the input. */
   COUNTS(Kind.DECISIVE),
-  /** The sampled values were opened, with valid proofs against the committed roots. */
+  /** The device revealed the sampled values, with valid Merkle proofs against its WorkCommit. */
   OPENINGS(Kind.DECISIVE),
-  /** The opened rows match the oracle's re-run. */
+  /** The rows (or the chat answer) that the device revealed match the oracle's re-run. */
   ROWS(Kind.DECISIVE),
-  /** The opened embeddings match the oracle's re-run. */
+  /** The embeddings that the device revealed match the oracle's re-run. */
   EMBEDDINGS(Kind.DECISIVE),
-  /** The device was randomly selected for its seat. Applies only to grade REPLICATED. */
+  /** The provider is the one that the random draw chose for this replica (grade REPLICATED). */
   DRAWN(Kind.DECISIVE),
-  /** A majority of replicas have this result. One that differs is not paid, but is not slashed. */
+  /** A majority of replicas have this result. A differing replica is unpaid, but not slashed. */
   REPLICAS(Kind.BLAMELESS),
   /** The consumer signed an Acceptance of the result. Applies only to grade ACCEPTED. */
   ACCEPTANCE(Kind.DECISIVE),
   /** The TEE evidence is valid, if the grade requires it. */
   ATTESTATION(Kind.DECISIVE),
-  /** The job's telemetry batches form a chain. This affects the evidence leaf, but not the pay. */
+  /** The job's telemetry batches form a chain. The result is recorded, but does not affect pay. */
   TELEMETRY(Kind.INFORMATIVE),
-  /** Re-running a program's unit, or a whole built-in training, gives the committed result. */
+  /** Re-running a sampled step of a program, or a whole training, gives the committed result. */
   RERUN(Kind.DECISIVE);
 
   private enum Kind {

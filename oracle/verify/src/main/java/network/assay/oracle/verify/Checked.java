@@ -1,4 +1,4 @@
 package network.assay.oracle.verify;
 
-/** A check and its finding. */
+/** One check of a job's evidence, with its result. */
 public record Checked(Check check, Finding finding) {}

@@ -64,7 +64,8 @@ final class ContainerRules implements WorkRules {
     }
     boolean metered = job.metering().isPresent();
     int exitCode = evidence.payableExitCode(spec.container().orElseThrow(), metered);
-    // Without an acceptance, a device could bill every funded second.
+    // Refuse pay on delivery for a metered job: without the consumer's Acceptance, a device could
+    // bill every funded second.
     boolean unchecked = metered && spec.has(ContainerFeature.PAID_ON_DELIVERY);
     return declared(evidence, spec, bundle.ciphertext().length, exitCode)
         .and("INVALID_SPEC", unchecked, false)
@@ -94,7 +95,10 @@ final class ContainerRules implements WorkRules {
                 + ResultSealing.OVERHEAD_BYTES);
   }
 
-  /** Rejects a run time longer than the chain time since the Accept. The device may retry. */
+  /**
+   * Rejects a metered job's reported run time if it exceeds the chain time since the device
+   * accepted the job. The device may upload the bundle again later.
+   */
   private static Same time(ContainerEvidence evidence, ChainJob job, OptionalLong nowS) {
     boolean possible =
         job.metering().isEmpty()

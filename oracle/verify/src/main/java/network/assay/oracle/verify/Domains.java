@@ -18,12 +18,10 @@ public record Domains(Eip712Domain market, Eip712Domain committee, Markets marke
     this(market, committee, Markets.onlyFixed(market));
   }
 
-  /** The domains of these markets and a committee. */
   public static Domains of(Markets markets, Eip712Domain committee) {
     return new Domains(markets.fixed(), committee, markets);
   }
 
-  /** The domains of contracts on one chain. */
   public static Domains of(long chainId, Address jobMarket, Address oracleCommittee) {
     return new Domains(
         Eip712Domain.assay(chainId, jobMarket), Eip712Domain.assay(chainId, oracleCommittee));

@@ -13,15 +13,13 @@ import network.assay.oracle.verify.work.SignedOpening;
  * All inputs of one job's verdict. Two oracles with equal cases reach equal findings.
  *
  * @param bundle the acknowledged bundle's bytes
- * @param job the job's on-chain state
  * @param committee the committee of the job's epoch
- * @param domains the deployment's EIP-712 domains
- * @param draws all revealed draws, at most one per oracle
- * @param openings the unverified openings from the device or from peers
+ * @param draws the random samples that oracles have revealed, at most one per oracle
+ * @param openings the sampled values with proofs, unverified, from the device or from peers
  * @param batchesElsewhere the job's telemetry batches that were received outside the bundle
  * @param replicas for replicated work, the evidence of all replicas, including this one
  */
-@SuppressWarnings("ArrayRecordComponent") // opaque bytes, hashed once
+@SuppressWarnings("ArrayRecordComponent") // The bundle is only parsed and hashed.
 public record EvidenceCase(
     byte[] bundle,
     ChainJob job,
@@ -32,7 +30,6 @@ public record EvidenceCase(
     List<EvidenceBundle.SignedBatch> batchesElsewhere,
     Optional<ReplicaCase> replicas) {
 
-  /** Creates the case of a job that is not replicated. */
   public EvidenceCase(
       byte[] bundle,
       ChainJob job,

@@ -93,9 +93,8 @@ public final class EvidenceVerifier {
   }
 
   /**
-   * Whether this verifier supports the grade for the job. ATTESTED needs hardware rules. It
-   * requires hardware evidence in addition to the sample, except for a container, which has no
-   * sample.
+   * Whether this verifier supports the grade for the job. ATTESTED is supported only if hardware
+   * rules are configured for the job's workload.
    */
   private boolean canVerify(JobSpec spec, Grade grade) {
     return spec.fits(grade) && (grade != Grade.ATTESTED || rules(spec.kind()).isPresent());
@@ -145,7 +144,8 @@ public final class EvidenceVerifier {
     try {
       grade = Grade.of(usable.bundle().order().grade());
     } catch (ProtocolException unknown) {
-      // This build does not know the Order's grade. Use a placeholder, because the leaf needs one.
+      // The Order's grade is unknown. Return a placeholder, because the evidence leaf needs a
+      // grade.
       findings.add(
           new Checked(Check.GRADE, Finding.inconclusive("a known grade: " + unknown.getMessage())));
       return Grade.ACCEPTED;

@@ -60,12 +60,11 @@ public sealed interface Finding {
     return new Inconclusive(missing);
   }
 
-  /** Whether this is {@link Accepted}. */
   default boolean holds() {
     return this instanceof Accepted;
   }
 
-  /** The finding in words, for logs and commands. */
+  /** Describes the finding in one line of text. */
   default String describe() {
     return switch (this) {
       case Accepted(String what) -> what;

@@ -24,8 +24,8 @@ public record Metering(long runUntil, BigInteger paid) {
   }
 
   /**
-   * Whether at least this run time has passed on chain since the Accept. It is checked at intake,
-   * after the device signed its commit, so 2f+1 Acks show that the time was not claimed in advance.
+   * Whether the chain time since the Accept is at least the reported run time. Oracles check this
+   * before they acknowledge a bundle, so a device cannot claim time in advance.
    */
   static boolean hasPassed(long wallMs, long acceptedAt, long nowS) {
     return wallMs >= 0 && wallMs / MS <= nowS - acceptedAt;

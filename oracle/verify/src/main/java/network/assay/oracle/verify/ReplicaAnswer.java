@@ -18,7 +18,8 @@ import network.assay.oracle.verify.replica.FrameLikeness;
 import network.assay.oracle.verify.work.SignedOpening;
 
 /**
- * A replica's result, opened after commits have closed and verified against its WorkCommit.
+ * One replica's result, which its device reveals after all replicas have committed. It has been
+ * verified against the device's WorkCommit.
  *
  * @param files the files' contents if images are compared, and otherwise empty
  */
@@ -63,13 +64,13 @@ public record ReplicaAnswer(ContainerEvidence evidence, SortedMap<String, byte[]
     return evidence.blind().map(own -> JobIds.text(own.jobId())).orElse("none");
   }
 
-  /** Whether a file is stored outside the result. Pay without an Acceptance forbids that. */
+  /** Whether an output file is stored outside the result, which replicated jobs do not allow. */
   private static boolean hasStored(ContainerEvidence evidence, JobSpec spec) {
     return evidence.files().stream()
         .anyMatch(file -> FilePackage.isStored(evidence, file, spec.resultBytesMax()));
   }
 
-  /** Returns the first valid answer among the openings. All valid ones are equivalent. */
+  /** Returns the first answer that the device signed and that matches its WorkCommit. */
   static Optional<ReplicaAnswer> of(
       List<SignedOpening> openings, JobSpec spec, WorkCommit commit, Eip712Domain market) {
     return openings.stream()
@@ -78,7 +79,6 @@ public record ReplicaAnswer(ContainerEvidence evidence, SortedMap<String, byte[]
         .findFirst();
   }
 
-  /** Parses an answer, or returns empty if it does not match the WorkCommit. */
   private static Optional<ReplicaAnswer> answer(byte[] content, JobSpec spec, WorkCommit commit) {
     try {
       return Optional.of(read(content, spec, commit));

@@ -22,11 +22,11 @@ import network.assay.oracle.verify.work.RevealedDraw;
 import network.assay.oracle.verify.work.SignedOpening;
 
 /**
- * The rules for a container that several providers ran. All commit before any opens its result, and
- * the result of a majority counts as correct.
+ * The rules for a container that several providers ran. Every provider commits to its result before
+ * any result is revealed, and the majority's result counts as correct.
  *
  * <p>A provider whose result differs is not paid, but is not slashed, because the program may be
- * nondeterministic, even by the consumer's design. Only withholding the opening costs stake.
+ * nondeterministic, even by the consumer's design. Only withholding the result costs stake.
  */
 final class ReplicaRules implements WorkRules {
   private final ContainerRules container = new ContainerRules();
@@ -41,7 +41,10 @@ final class ReplicaRules implements WorkRules {
     return container.input(input, spec);
   }
 
-  /** Checks the seat and who signed the candidate list. The evidence itself is opened later. */
+  /**
+   * Checks the replica's number, and that the Order's coordinator signed the list of candidate
+   * providers. The container's evidence is checked later, when the device reveals it.
+   */
   @Override
   public Optional<Checked> evidence(
       EvidenceBundle bundle, JobSpec spec, ChainJob job, OptionalLong nowS) {
@@ -119,7 +122,7 @@ final class ReplicaRules implements WorkRules {
     return ReplicaAnswer.of(openings, spec, commit, market);
   }
 
-  /** Checks that the device opened its result. An overdue opening is the device's fault. */
+  /** Checks that the device revealed its result. Missing the deadline is the device's fault. */
   private static Finding opened(Seat own, EvidenceCase evidence) {
     if (own.answer().isPresent()) {
       int files = own.answer().get().evidence().files().size();
@@ -132,7 +135,10 @@ final class ReplicaRules implements WorkRules {
         : Finding.inconclusive("the answer that the device committed to, not due");
   }
 
-  /** Checks the draw. If the coordinator assigned another provider, it only loses its pay. */
+  /**
+   * Checks that the assigned provider is the one that the random draw selected. Otherwise the
+   * finding is inconclusive, so the provider loses its pay but no stake.
+   */
   private static Finding drawn(Seat own) {
     return own.isDrawn()
         ? Finding.accepted("drawn for seat " + own.number())

@@ -31,7 +31,7 @@ interface WorkRules {
     };
   }
 
-  /** Whether the bundle must contain section 13, the container's evidence. */
+  /** Whether the bundle must contain a container's evidence (section 13 of the bundle). */
   default boolean hasSection() {
     return false;
   }
@@ -56,7 +56,7 @@ interface WorkRules {
     return Optional.empty();
   }
 
-  /** Adds the decisive findings. A check runs only if those that it depends on passed. */
+  /** Adds the findings that decide the verdict. Skips checks whose prerequisites failed. */
   void judge(
       EvidenceCase evidence,
       BundleIntake.Usable usable,

@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import network.assay.contracts.client.reports.RewardCalls;
 import network.assay.contracts.protocol.rewards.Sponsorship;
 
-/** The sponsored files of a network, as of the last refresh. Thread-safe. */
+/** The files whose storage a sponsor pays for, as of the last refresh. Thread-safe. */
 public final class SponsoredFiles {
   private final RewardCalls rewards;
   private final NavigableMap<Long, SponsoredFile> files = new ConcurrentSkipListMap<>();

@@ -6,7 +6,6 @@ package network.assay.contracts.service.preflight;
  * @param todo the remedy in one sentence, or empty if none is needed
  */
 public record Finding(String check, Level level, String found, String todo) {
-  /** The severity of a finding. */
   public enum Level {
     GOOD,
     /** A warning: the node may start, but the operator should fix the problem. */

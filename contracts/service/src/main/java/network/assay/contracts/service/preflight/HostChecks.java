@@ -6,16 +6,16 @@ import java.nio.file.Path;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcNode;
 
-/** This machine's disk and clock. */
+/** Preflight checks of this machine's free disk space and clock. */
 public final class HostChecks {
   private static final long MIB = 1 << 20;
 
-  /** Room for a day of evidence at full load. With less, the node could stop within hours. */
+  /** The free space below which the node must not start, because evidence could fill the disk. */
   private static final long DISK_MIB_MIN = 512;
 
   private static final long DISK_MIB_WANTED = 10_240;
 
-  /** The slowest known chains produce a block every 12 s, and sometimes miss a few. */
+  /** The age of the latest block that causes a warning. It allows several missed 12 s blocks. */
   private static final long HEAD_AGE_S_MAX = 120;
 
   private static final long BEHIND_S_MAX = 5;

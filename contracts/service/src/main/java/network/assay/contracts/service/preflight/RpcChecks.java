@@ -36,7 +36,7 @@ public final class RpcChecks {
 
   private record Endpoint(String name, RpcEndpoints rpc, long head) {}
 
-  /** Takes the name of the setting that lists the endpoints, for use in the remedies. */
+  /** Creates the checks. {@code setting} names the endpoints' setting in advice to the user. */
   public RpcChecks(String setting) {
     this.setting = setting;
   }
@@ -112,7 +112,7 @@ public final class RpcChecks {
     }
   }
 
-  /** Shows only the code of a refusal, because its text may quote the API key. */
+  /** Describes a failed request. An error's text is omitted, because it may quote the API key. */
   private Finding failure(String check, String cause) {
     Matcher refusal = REFUSAL.matcher(cause);
     return refusal.find()

@@ -9,8 +9,8 @@ import network.assay.contracts.protocol.VerdictCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The money and time of one job, folded from its events in chain order. The fields are public so
- * that a database can store and restore a tally.
+ * The payments and timestamps of one job, accumulated from its events in chain order. The fields
+ * are public so that a database can store and restore a tally.
  */
 public final class JobTally {
   public final long jobId;
@@ -73,7 +73,7 @@ public final class JobTally {
 
   private void addEnding(AssayEvent event, long atS, String tx) {
     switch (event) {
-      // A verdict in the liability window follows the refund: it moves no money and ends nothing.
+      // A verdict for a job that was already refunded changes neither the totals nor the end time.
       case AssayEvent.JobReported e when endedS != null -> verdict = e.code();
       case AssayEvent.RateVerdict e when endedS != null -> {
         verdict = e.code();
@@ -145,8 +145,9 @@ public final class JobTally {
   }
 
   /**
-   * The device seconds that were paid for: from Accept to the report at a fixed price, and the paid
-   * seconds of a metered job. Jobs paid by the request sell no device time.
+   * Returns the seconds of device time that were paid for. For a fixed-price job, that is the time
+   * from its start to its end. For a job paid by the second, it is the pay divided by the price.
+   * For a job paid by the request, it is 0.
    */
   public long soldS() {
     if (paid.signum() == 0 || begunS == null || endedS == null) {

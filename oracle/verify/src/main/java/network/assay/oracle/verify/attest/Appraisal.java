@@ -5,12 +5,12 @@ import java.util.Optional;
 import network.assay.oracle.verify.Finding;
 
 /**
- * The result of verifying one piece of attestation evidence.
+ * The result of verifying one piece of attestation evidence. A claim is one named check.
  *
  * @param finding accepted only if every claim holds
  * @param reason the first failing claim's code, "MISSING" if inconclusive, or "OK"
- * @param tcbStatus the vendor's status, such as "UpToDate" or "OutOfDate", if the family has one
- *     and verification got far enough
+ * @param tcbStatus the vendor's patch status, such as "UpToDate" or "OutOfDate", if the family has
+ *     one and verification got far enough
  * @param advisories the vendor's security advisory ids, sorted and distinct
  * @param claims the checks in order of priority
  * @param underlying the appraisal of the quote or report that backs a vTPM or an event log
@@ -25,7 +25,6 @@ public record Appraisal(
     Facts facts,
     Optional<Appraisal> underlying) {
 
-  /** Creates an appraisal without underlying evidence. */
   public Appraisal(
       Family family,
       Finding finding,
@@ -42,7 +41,6 @@ public record Appraisal(
     claims = List.copyOf(claims);
   }
 
-  /** Creates an appraisal whose finding is derived from these claims. */
   public static Appraisal of(
       Family family,
       Claims claims,
@@ -73,7 +71,6 @@ public record Appraisal(
     return of(family, others, tcbStatus, advisories, facts).restingOn(underlying);
   }
 
-  /** Whether all claims hold. */
   public boolean accepted() {
     return finding.holds();
   }

@@ -19,17 +19,14 @@ public final class AttestException extends RuntimeException {
     this.want = cut(want);
   }
 
-  /** The upper-case error code. */
   public String reason() {
     return reason;
   }
 
-  /** The actual value. */
   public String got() {
     return got;
   }
 
-  /** The expected value. */
   public String want() {
     return want;
   }

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The entry point of attestation, which passes evidence to the verifier of its family. */
+/** Passes attestation evidence to the verifier for its family, such as TDX or SEV-SNP. */
 public final class Attestation {
 
   private final List<FamilyVerifier> verifiers;

@@ -18,7 +18,7 @@ import network.assay.oracle.verify.Finding;
  */
 public record AttestationSlot(Finding finding, Bytes32 digest) {
 
-  /** Family code for no evidence at all. */
+  /** The family code of a bundle that has no TEE evidence. */
   public static final int NONE = 0;
 
   private static final String TAG = "assay/attestation/v1";
@@ -37,7 +37,7 @@ public record AttestationSlot(Finding finding, Bytes32 digest) {
     return new AttestationSlot(finding, EvidenceLeaf.ATTESTATION_NONE);
   }
 
-  /** Returns {@code H(tag ‖ u8 family ‖ H(evidence))}, which the bundle suffices to recompute. */
+  /** Returns {@code H(tag ‖ u8 family ‖ H(evidence))}. It can be recomputed from the bundle. */
   public static Bytes32 digest(int family, byte[] evidence) {
     return Keccak.hash(Bytes.start().utf8(TAG).u8(family).raw(Keccak.hash(evidence)).toArray());
   }

@@ -32,7 +32,7 @@ public record Claim(String name, Outcome outcome, String got, String want) {
     want = line(want);
   }
 
-  /** The upper-case reason that a rejection for this claim carries: "tcb.status" → TCB_STATUS. */
+  /** Returns the error code for a failure of this claim, such as TCB_STATUS for "tcb.status". */
   public String reason() {
     return name.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
   }

@@ -7,29 +7,27 @@ import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.attest.Claim.Outcome;
 
 /**
- * An ordered list of claims. The first failing claim determines the rejection's reason, so a
- * verifier runs its most important checks first, and always in the same order. Not thread-safe.
+ * An ordered list of claims (named attestation checks). The first failing claim determines the
+ * rejection's reason, so a verifier runs its most important checks first, and always in the same
+ * order. Not thread-safe.
  */
 public final class Claims {
 
-  /** A GPU report has some 64 measurements and an event log at most 24 registers; 256 is ample. */
+  /** The limit on claims, well above a GPU's 64 measurements or an event log's 24 registers. */
   public static final int COUNT_MAX = 256;
 
   private final List<Claim> claims = new ArrayList<>(32);
 
-  /** Records a check that passed. */
   @CanIgnoreReturnValue
   public Claims holds(String name, String got, String want) {
     return add(new Claim(name, Outcome.HOLDS, got, want));
   }
 
-  /** Records a check that failed. */
   @CanIgnoreReturnValue
   public Claims fails(String name, String got, String want) {
     return add(new Claim(name, Outcome.FAILS, got, want));
   }
 
-  /** Records a check that passed if {@code holds} is true, and failed otherwise. */
   @CanIgnoreReturnValue
   public Claims check(String name, boolean holds, String got, String want) {
     return add(new Claim(name, holds ? Outcome.HOLDS : Outcome.FAILS, got, want));
@@ -56,7 +54,6 @@ public final class Claims {
     return this;
   }
 
-  /** Returns a copy of the claims, in order. */
   public List<Claim> list() {
     return List.copyOf(claims);
   }
@@ -79,7 +76,6 @@ public final class Claims {
     return finding(claims);
   }
 
-  /** Like {@link #finding()}, for any list of claims. */
   public static Finding finding(List<Claim> claims) {
     List<String> missing = new ArrayList<>();
     for (Claim claim : claims) {

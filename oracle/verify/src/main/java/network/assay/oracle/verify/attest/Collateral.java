@@ -16,35 +16,44 @@ public interface Collateral {
 
   /** The type of an item. Each constant documents its format and its lookup key. */
   enum Kind {
-    /** JSON from Intel's PCS, keyed by the FMSPC as 12 lower-case hex digits. */
+    /** Intel's SGX TCB info in JSON. Its lookup key is the FMSPC, as 12 lower-case hex digits. */
     INTEL_TCB_INFO_SGX,
-    /** JSON from Intel's PCS, keyed by the FMSPC as 12 lower-case hex digits. */
+    /** Intel's TDX TCB info in JSON. Its lookup key is the FMSPC, as 12 lower-case hex digits. */
     INTEL_TCB_INFO_TDX,
-    /** JSON as PCS sends it; key: "QE", "TD_QE" or "QVE". */
+    /** Intel's enclave identity in JSON. Its lookup key is "QE", "TD_QE" or "QVE". */
     INTEL_QE_IDENTITY,
-    /** DER or PEM; key: "platform" or "processor". */
+    /** Revoked PCK certificates, in DER or PEM. The lookup key is "platform" or "processor". */
     INTEL_PCK_CRL,
-    /** DER or PEM; key: "root". */
+    /** The revocation list of Intel's root CA, in DER or PEM. Its lookup key is "root". */
     INTEL_ROOT_CRL,
-    /** One or more certificates, PEM or DER, leaf first; key: "tcb-signing". */
+    /** Intel's TCB signing chain, leaf first, in PEM or DER. Its lookup key is "tcb-signing". */
     INTEL_TCB_SIGNING_CHAIN,
-    /** PCK leaf and intermediate, PEM or DER; key: "pck". For quotes without their chain. */
+    /**
+     * The PCK certificate and its issuer in PEM or DER, for a quote that does not embed them. The
+     * lookup key is "pck".
+     */
     INTEL_PCK_CHAIN,
-    /** ASK or ASVK with the ARK, PEM or DER; key: "milan", "genoa", "turin". */
+    /**
+     * AMD's intermediate (ASK or ASVK) and root (ARK) certificates, in PEM or DER. The lookup key
+     * is the CPU generation: "milan", "genoa" or "turin".
+     */
     AMD_CERT_CHAIN,
-    /** VCEK, PEM or DER; key: chip id, lower-case hex, or "vcek". */
+    /**
+     * The certificate of an AMD chip's signing key (VCEK), in PEM or DER. Its lookup key is the
+     * chip id in lower-case hex, or "vcek".
+     */
     AMD_VCEK,
-    /** VLEK, PEM or DER; key: "vlek". */
+    /** A cloud provider's AMD signing certificate, in PEM or DER. Its lookup key is "vlek". */
     AMD_VLEK,
-    /** DER; key: "milan", "genoa", "turin". */
+    /** AMD's revocation list, in DER. Its lookup key is the CPU generation, such as "milan". */
     AMD_CRL,
-    /** XML (or CoRIM) as the RIM service sends it; key: the RIM's id. */
+    /** NVIDIA's reference integrity manifest (RIM), in XML. Its lookup key is the RIM's id. */
     NVIDIA_RIM,
-    /** DER OCSP response; key: serial number of the certificate, lower-case hex. */
+    /** An OCSP response in DER. Its lookup key is the certificate's serial in lower-case hex. */
     NVIDIA_OCSP,
-    /** AK certificate and its issuers; key: "ak". */
+    /** The certificate of a TPM's attestation key, with its issuers. The lookup key is "ak". */
     TPM_AK_CHAIN,
-    /** DER; key: the issuer's common name. */
+    /** A TPM issuer's revocation list, in DER. Its lookup key is the issuer's common name. */
     TPM_CRL
   }
 
@@ -56,7 +65,7 @@ public interface Collateral {
    */
   record Item(Kind kind, String key, byte[] raw, String sha256, List<byte[]> issuerChain) {
 
-    /** TCB info is some 30 kB, a RIM 20 kB, a CRL of a large vendor under 1 MB. */
+    /** The size limit of an item. Even a large revocation list is smaller than 1 MB. */
     public static final int RAW_BYTES_MAX = 2 << 20;
 
     /** Checks the size before anything is parsed. */
@@ -68,12 +77,10 @@ public interface Collateral {
       issuerChain = List.copyOf(issuerChain);
     }
 
-    /** Creates an item and computes its hash. */
     public static Item of(Kind kind, String key, byte[] raw, List<byte[]> issuerChain) {
       return new Item(kind, key, raw, Hashes.sha256Hex(raw), issuerChain);
     }
 
-    /** An item without certificates. */
     public static Item of(Kind kind, String key, byte[] raw) {
       return of(kind, key, raw, List.of());
     }
@@ -82,7 +89,6 @@ public interface Collateral {
   /** Returns all items of this kind and key, in order of preference. */
   List<Item> find(Kind kind, String key);
 
-  /** Returns a source without any items. */
   static Collateral none() {
     return (kind, key) -> List.of();
   }

@@ -12,10 +12,10 @@ import java.util.List;
  */
 public record Evidence(Family family, byte[] raw, List<byte[]> attachments) {
 
-  /** The largest evidence is an event log with boot variables, observed at up to about 200 kB. */
+  /** The size limit. The largest evidence observed is an event log of about 200 kB. */
   public static final int RAW_BYTES_MAX = 4 << 20;
 
-  /** A host with 8 GPUs and 4 switches sends about 30 attachments. */
+  /** The limit on attachments. A host with 8 GPUs and 4 switches sends about 30. */
   public static final int ATTACHMENTS_MAX = 64;
 
   /** Checks the sizes before anything is parsed. */
@@ -31,7 +31,6 @@ public record Evidence(Family family, byte[] raw, List<byte[]> attachments) {
     attachments = List.copyOf(attachments);
   }
 
-  /** Evidence with nothing attached. */
   public static Evidence of(Family family, byte[] raw) {
     return new Evidence(family, raw, List.of());
   }

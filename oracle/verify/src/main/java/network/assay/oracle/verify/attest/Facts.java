@@ -33,7 +33,6 @@ public record Facts(
     identity = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(identity));
   }
 
-  /** Returns an instance without any facts. */
   public static Facts none() {
     return new Builder().build();
   }

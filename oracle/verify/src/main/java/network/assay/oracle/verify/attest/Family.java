@@ -2,7 +2,7 @@ package network.assay.oracle.verify.attest;
 
 import java.util.Optional;
 
-/** A kind of attestation evidence. Bundles contain its code, so codes never change. 0 is none. */
+/** A kind of attestation evidence. Its code is stored in bundles, and must never change. */
 public enum Family {
   SGX(1, "sgx"),
   TDX(2, "tdx"),
@@ -22,7 +22,7 @@ public enum Family {
     this.label = label;
   }
 
-  /** The number in an evidence bundle; never 0. */
+  /** The number that identifies this family in a bundle. It is never 0, which means no evidence. */
   public int code() {
     return code;
   }
@@ -42,7 +42,6 @@ public enum Family {
     return Optional.empty();
   }
 
-  /** Returns the family with this label, or empty if there is none. */
   public static Optional<Family> ofLabel(String label) {
     for (Family family : values()) {
       if (family.label.equals(label)) {

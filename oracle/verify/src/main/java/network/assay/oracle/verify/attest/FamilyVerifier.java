@@ -9,7 +9,6 @@ public interface FamilyVerifier {
   /** Detects the family from the format, if this verifier supports it. Cheap, and never throws. */
   Optional<Family> detect(byte[] raw);
 
-  /** Whether this verifier supports the family. */
   boolean verifies(Family family);
 
   /**

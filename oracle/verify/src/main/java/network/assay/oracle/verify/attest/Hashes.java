@@ -9,17 +9,14 @@ public final class Hashes {
 
   private Hashes() {}
 
-  /** SHA-256 of the concatenated parts. */
   public static byte[] sha256(byte[]... parts) {
     return digest("SHA-256", parts);
   }
 
-  /** SHA-384 of the concatenated parts. */
   public static byte[] sha384(byte[]... parts) {
     return digest("SHA-384", parts);
   }
 
-  /** SHA-256 of the concatenated parts, in lower-case hex. */
   public static String sha256Hex(byte[]... parts) {
     return hex(sha256(parts));
   }

@@ -3,11 +3,7 @@ package network.assay.oracle.verify.attest;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * What a relying party accepts for each family. A family without rules is not accepted.
- *
- * @param families the rules by family
- */
+/** The acceptance rules for each family of evidence. A family without rules is not accepted. */
 public record Policy(Map<Family, Rules> families) {
 
   /**
@@ -17,9 +13,9 @@ public record Policy(Map<Family, Rules> families) {
    *     not checked, and a name with an empty set accepts nothing.
    * @param tcbStatuses the accepted TCB statuses, as the vendor names them; empty accepts none
    * @param tcbEvaluationMin the lowest TCB evaluation data number of DCAP collateral, or 0 for any
-   * @param debugAllowed whether evidence in debug mode is accepted; true only in tests
+   * @param debugAllowed whether evidence in debug mode is accepted
    * @param limits numeric limits that the family's verifier documents, such as "vmpl.max",
-   *     "tcb.snp.min" or "age.seconds.max". An absent one has a strict default.
+   *     "tcb.snp.min" or "age.seconds.max". The verifier has a default for each.
    */
   public record Rules(
       Map<String, Set<String>> measurements,
@@ -34,7 +30,6 @@ public record Policy(Map<Family, Rules> families) {
       limits = Map.copyOf(limits);
     }
 
-    /** Rules with every limit at its default. */
     public Rules(
         Map<String, Set<String>> measurements,
         Set<String> tcbStatuses,
@@ -55,7 +50,7 @@ public record Policy(Map<Family, Rules> families) {
     return families.getOrDefault(family, NOTHING);
   }
 
-  /** Whether the family is accepted at all. */
+  /** Whether the policy has rules for this family. Evidence of any other family is rejected. */
   public boolean names(Family family) {
     return families.containsKey(family);
   }

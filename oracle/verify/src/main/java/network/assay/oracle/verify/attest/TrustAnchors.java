@@ -70,12 +70,11 @@ public final class TrustAnchors {
     this.roots = roots;
   }
 
-  /** The vendors' roots; never a simulator's or a test's. */
+  /** Returns the hardware vendors' built-in roots, which include no simulator or test root. */
   public static TrustAnchors production() {
     return PRODUCTION_ANCHORS;
   }
 
-  /** Starts a custom set of roots, for tests and for {@code --roots}. */
   public static Builder builder() {
     return new Builder();
   }
@@ -85,7 +84,7 @@ public final class TrustAnchors {
     return roots.getOrDefault(anchor, List.of());
   }
 
-  /** Returns all roots, so that tests can check that a certificate is not among them. */
+  /** Returns the roots of all purposes. */
   public List<Cert> all() {
     return roots.values().stream().flatMap(List::stream).toList();
   }
@@ -114,7 +113,6 @@ public final class TrustAnchors {
     }
   }
 
-  /** Collects root certificates. */
   public static final class Builder {
     private final Map<Anchor, List<Cert>> roots = new EnumMap<>(Anchor.class);
 

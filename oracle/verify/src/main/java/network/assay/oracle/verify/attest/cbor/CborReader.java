@@ -17,10 +17,10 @@ import network.assay.oracle.verify.attest.wire.ByteReader;
  * indefinite-length maps.
  */
 public final class CborReader {
-  /** A Nitro document has three levels. */
+  /** The nesting limit. An AWS Nitro attestation document has three levels. */
   static final int DEPTH_MAX = 8;
 
-  /** A Nitro document has about 120 items: 32 PCRs, ten certificates, nine fields, and keys. */
+  /** The limit on the number of items. An AWS Nitro attestation document has about 120 at most. */
   static final int ITEMS_MAX = 512;
 
   private final ByteReader in;

@@ -31,7 +31,6 @@ public sealed interface CborValue {
 
   /** A simple value: false (20), true (21), null (22) or undefined (23). */
   record Simple(int value) implements CborValue {
-    /** Whether this is null or undefined. */
     public boolean isNull() {
       return value == 22 || value == 23;
     }

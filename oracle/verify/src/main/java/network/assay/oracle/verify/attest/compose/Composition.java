@@ -27,8 +27,9 @@ import network.assay.oracle.verify.attest.policy.PolicyJudge;
 
 /**
  * Verifies a host's evidence together with that of its GPUs and switches, its TPM and its boot log.
- * The host's report data must contain the job's binding, and the nonce of each device and TPM must
- * be derived from it. All devices must be distinct, and every piece must be accepted.
+ * The host's report data must contain the binding, a hash that identifies the job. The nonce of
+ * each device and TPM must be derived from that hash. All devices must be distinct, and every piece
+ * of evidence must be accepted.
  *
  * <p>Safety assumes that the host's measured software queries only local devices, because a
  * device's report does not identify its machine. A report that was requested for another host, job
@@ -43,7 +44,7 @@ public final class Composition {
 
   private static final Set<Family> DEVICES = Set.of(Family.NVIDIA_GPU, Family.NVIDIA_SWITCH);
 
-  /** What tells more about the host itself: its boot, as a TPM or its own registers recorded it. */
+  /** The families of additional evidence that describe how the host itself booted. */
   private static final Set<Family> COMPANIONS = Set.of(Family.TPM, Family.EVENTLOG);
 
   private final Attestation verifiers;
@@ -80,7 +81,7 @@ public final class Composition {
   }
 
   /**
-   * Verifies a host whose report data covers its devices' reports.
+   * Verifies a host whose report data may include a hash of its devices' reports.
    *
    * @param deviceBinding the hash from which the nonce of GPUs and switches is derived
    */
@@ -128,14 +129,17 @@ public final class Composition {
     }
     requireGpus(devices, claims);
     if (gpuLimit(FamilyRules.WHOLE_BOARD) > 0) {
-      // A container's binding covers its GPUs' reports, and so differs from theirs.
+      // The two bindings differ for a container, whose binding already hashes the GPUs' reports.
       boolean isCovered = !binding.equals(deviceBinding) || covers(host, binding, pieces);
       requireBoard(pieces, devices, isCovered, claims);
     }
     return new Composed(claims.finding(), claims.list(), host, devices);
   }
 
-  /** The host's software decides whether its quote covers the devices, and signs that choice. */
+  /**
+   * Verifies the host's evidence. Its signed report data may be the binding alone, or the binding
+   * followed by a hash of the devices' reports. The host's software chooses the form.
+   */
   private Appraisal appraiseHost(
       List<Evidence> pieces, Collateral collateral, Bytes32 binding, Instant at) {
     Evidence host = pieces.getFirst();
@@ -154,7 +158,10 @@ public final class Composition {
     return host.facts().reportData().filter(data -> Arrays.equals(data, covering)).isPresent();
   }
 
-  /** Without a minimum, the owner of a revoked GPU could leave its report out. */
+  /**
+   * Requires the policy's minimum number of GPU reports, so that a provider cannot simply omit the
+   * report of a revoked GPU.
+   */
   private void requireGpus(List<Appraisal> devices, Claims claims) {
     long required = gpuLimit(FamilyRules.DEVICES_MIN);
     long gpus = devices.stream().filter(device -> device.family() == Family.NVIDIA_GPU).count();
@@ -163,7 +170,10 @@ public final class Composition {
     }
   }
 
-  /** Unless the quote covers the reports, a provider could leave some out, or borrow others. */
+  /**
+   * Requires that the devices form one whole board, and that the host's quote includes a hash of
+   * their reports. Otherwise a provider could omit reports, or use those of another machine.
+   */
   private static void requireBoard(
       List<Evidence> pieces, List<Appraisal> devices, boolean isCovered, Claims claims) {
     List<byte[]> reports =
@@ -185,8 +195,7 @@ public final class Composition {
 
   /**
    * Verifies a TPM quote against the nonce derived from the binding, or replays an event log
-   * against the host's own quote. No minimum platform grade applies, because only the host's
-   * counts.
+   * against the host's quote. The policy's minimum platform grade applies only to the host.
    */
   private void companion(
       String name,
@@ -234,7 +243,7 @@ public final class Composition {
     }
   }
 
-  /** Rejects a device certificate that was seen before. One piece may hold several devices. */
+  /** Rejects a device whose certificate already appeared in another piece of evidence. */
   private static void distinct(
       String name, Appraisal device, Set<String> certificates, Claims claims) {
     for (Map.Entry<String, String> fact : device.facts().identity().entrySet()) {

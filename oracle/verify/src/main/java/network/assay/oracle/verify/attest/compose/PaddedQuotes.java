@@ -59,7 +59,6 @@ final class PaddedQuotes implements FamilyVerifier {
         at);
   }
 
-  /** Returns the quote without its trailing zero padding. */
   static byte[] cut(byte[] raw) {
     long end = end(raw);
     if (end < 0 || end >= raw.length) {

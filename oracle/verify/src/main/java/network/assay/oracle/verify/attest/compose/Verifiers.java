@@ -15,7 +15,7 @@ import network.assay.oracle.verify.attest.x509.VerifyKey;
 
 /** Creates an {@link Attestation} with the verifiers of all supported families. */
 public final class Verifiers {
-  /** The size of the cache of verified certificate and CRL signatures, of about 200 bytes each. */
+  /** The number of verified certificate and CRL signatures to cache, at about 200 bytes each. */
   private static final int LINKS_MAX = 16_384;
 
   private Verifiers() {}

@@ -26,7 +26,7 @@ import network.assay.oracle.verify.attest.x509.EcKey;
 
 /** Runs all checks of one Intel DCAP quote, most important first. An instance is used once. */
 final class DcapAppraisal {
-  /** Limits the search for the PCK certificate, since other machines' may be attached too. */
+  /** The most PCK certificates to try. The attachments may include those of other machines. */
   private static final int PCKS_TRIED_MAX = 16;
 
   private final Quote quote;
@@ -101,8 +101,8 @@ final class DcapAppraisal {
     List<Cert> pool = new ArrayList<>(certs);
     pool.addAll(attached());
     pool.addAll(collateral.pckPool());
-    // The quote's own certificates come first. Intel puts the leaf first, but the sample in its
-    // library starts with the root.
+    // Use the quote's first certificate as the leaf. If there is none or it is a CA, as in the
+    // sample quote of Intel's library, search for the leaf.
     Optional<Cert> leaf =
         certs.isEmpty() || certs.getFirst().isCa() ? pckAmong(pool) : Optional.of(certs.getFirst());
     if (leaf.isEmpty()) {
@@ -185,7 +185,10 @@ final class DcapAppraisal {
     return good;
   }
 
-  /** Checks the root and PCK CRLs. Returns the root's, which also covers the TCB signer. */
+  /**
+   * Checks the PCK chain against the root's and the PCK CA's revocation lists. If both lists are
+   * valid, returns the root's list, which is also needed to check the TCB signing certificate.
+   */
   private Optional<Crl> revocation(Chains.Valid chain) {
     Cert middle = chain.path().get(1);
     Found<Crl> root = collateral.crl(Kind.INTEL_ROOT_CRL, "root", chain.root());

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DcapCache {
 
-  /** A fleet has a few dozen platforms, with about ten items of collateral each. */
+  /** The size of each cache: enough for a few dozen platforms with about ten items each. */
   private static final int ENTRIES_MAX = 512;
 
   private final boolean keeps;
@@ -42,7 +42,6 @@ public final class DcapCache {
     this.extensions = new LruCache<>(entriesMax);
   }
 
-  /** Creates a cache of the default size. */
   public static DcapCache create() {
     return new DcapCache(ENTRIES_MAX, true);
   }
@@ -52,7 +51,6 @@ public final class DcapCache {
     return new DcapCache(ENTRIES_MAX, false);
   }
 
-  /** Caches nothing, so everything is parsed and checked each time. */
   public static DcapCache none() {
     return new DcapCache(0, false);
   }
@@ -79,7 +77,6 @@ public final class DcapCache {
     return platformLinks;
   }
 
-  /** Parses the certificates that are embedded in a quote. */
   List<Cert> platformCerts(byte[] pemOrDer, int countMax) {
     return keepsPlatforms ? certs(pemOrDer, countMax) : Cert.parseAll(pemOrDer, countMax);
   }

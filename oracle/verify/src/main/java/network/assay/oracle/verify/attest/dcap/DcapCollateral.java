@@ -18,8 +18,8 @@ import network.assay.oracle.verify.attest.x509.Crl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects Intel's collateral for one appraisal. Among the candidates for a key, it returns the
- * first that is valid at the appraisal's time, or else the problem with the first candidate.
+ * Selects Intel's collateral for one appraisal. If a lookup finds several items, the first that is
+ * valid at the appraisal's time is used. If none is valid, the first item's problem is reported.
  */
 final class DcapCollateral {
   static final Chains.Invalid NO_SIGNER =
@@ -125,7 +125,7 @@ final class DcapCollateral {
     first(Kind.INTEL_ROOT_CRL, "root").ifPresent(this::read);
   }
 
-  /** Returns the FMSPC, or "" if it is unreadable. That is reported after the chain check. */
+  /** Returns the platform model (FMSPC), or "" if it is unreadable. A later check reports that. */
   private String fmspc(Cert leaf) {
     try {
       return Hashes.hex(cache.extension(leaf).fmspc());
@@ -163,7 +163,6 @@ final class DcapCollateral {
     return lists.computeIfAbsent(item, cache::crl);
   }
 
-  /** Finds a valid CRL of this issuer. */
   Found<Crl> crl(Kind kind, String key, Cert issuer) {
     Chains.@Nullable Invalid first = null;
     for (Item item : candidates(kind, key)) {
@@ -198,7 +197,6 @@ final class DcapCollateral {
     return first == null ? Found.nothing() : Found.bad(first);
   }
 
-  /** Finds a valid identity of the quoting enclave. */
   Found<EnclaveIdentity> identity(boolean tdx, Optional<Crl> rootCrl) {
     Chains.@Nullable Invalid first = null;
     for (Item item : candidates(Kind.INTEL_QE_IDENTITY, tdx ? "TD_QE" : "QE")) {

@@ -16,7 +16,6 @@ import network.assay.oracle.verify.attest.TrustAnchors;
 public final class DcapVerifier implements FamilyVerifier {
   private final DcapCache cache;
 
-  /** Creates a verifier with a cache of the default size. */
   public DcapVerifier() {
     this(DcapCache.create());
   }

@@ -12,7 +12,8 @@ import network.assay.oracle.verify.attest.AttestException;
  * @param miscSelect the expected MISCSELECT after masking, 4 bytes read as a number
  * @param attributes the expected 16 attribute bytes after masking
  * @param mrSigner the 32-byte hash of the enclave signer's key
- * @param levels the TCB levels in Intel's order; the first that the enclave's SVN reaches applies
+ * @param levels the TCB levels in Intel's order. The first level whose security version (SVN) is at
+ *     most the enclave's applies.
  */
 record EnclaveIdentity(
     String id,

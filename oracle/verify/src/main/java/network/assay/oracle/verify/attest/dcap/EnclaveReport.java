@@ -11,7 +11,7 @@ import network.assay.oracle.verify.attest.Hashes;
 record EnclaveReport(byte[] raw) {
   static final int BYTES = 384;
 
-  /** ATTRIBUTES.FLAGS, bit 1. */
+  /** The mask of the DEBUG bit (bit 1) in the report's ATTRIBUTES.FLAGS field. */
   private static final int DEBUG = 0x02;
 
   long miscSelect() {

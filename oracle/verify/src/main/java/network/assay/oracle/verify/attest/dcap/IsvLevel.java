@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import network.assay.oracle.verify.attest.AttestException;
 
-/** A TCB level of an enclave or TDX module: the status that applies from this ISVSVN upward. */
+/** A patch level of an enclave or TDX module: the status for this ISVSVN (version) or higher. */
 record IsvLevel(int isvSvn, TcbStatus status, String date, List<String> advisories) {
   private static final int LEVELS_MAX = 64;
   private static final byte[][] LEVEL =

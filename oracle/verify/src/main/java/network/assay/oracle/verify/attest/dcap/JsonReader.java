@@ -36,7 +36,6 @@ final class JsonReader {
     void read(int name);
   }
 
-  /** A callback that consumes one array element. */
   @FunctionalInterface
   interface Element {
     void read();
@@ -88,7 +87,6 @@ final class JsonReader {
     return seen;
   }
 
-  /** Reads an array of at most {@code most} elements. */
   void array(int most, Element element) {
     expect('[');
     if (next(']')) {
@@ -152,7 +150,6 @@ final class JsonReader {
     return out;
   }
 
-  /** Skips one value of any type. */
   void skip() {
     skip(0);
   }

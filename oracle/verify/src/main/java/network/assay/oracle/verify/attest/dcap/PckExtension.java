@@ -37,7 +37,6 @@ record PckExtension(
 
   static final String OID = "1.2.840.113741.1.13.1";
 
-  /** Reads the extension of a certificate. */
   static PckExtension of(Cert cert) {
     byte[] value =
         cert.extension(OID)
@@ -77,7 +76,6 @@ record PckExtension(
     return under && oid[prefix.length] > 0 ? oid[prefix.length] : 0;
   }
 
-  /** Collects the extension's fields during parsing. */
   private static final class Fields {
     private static final byte[] TCB = under(OID_BYTES, 2);
     private static final byte[] CONFIGURATION = under(OID_BYTES, 7);

@@ -44,9 +44,7 @@ record Quote(
 
   static final int HEADER_BYTES = 48;
 
-  /**
-   * A quote has about 5 kB with a chain of three certificates, and more with a platform manifest.
-   */
+  /** The size limit. A quote with a chain of three certificates has about 5 kB. */
   static final int BYTES_MAX = 64 << 10;
 
   private static final int TEE_SGX = 0;
@@ -56,7 +54,6 @@ record Quote(
   private static final String INTEL = "939a7233f79c4ca9940a0db3957f0607";
   private static final byte[] INTEL_BYTES = java.util.HexFormat.of().parseHex(INTEL);
 
-  /** A quote's body, which is either an SGX report or a TD report. */
   private record Body(Optional<EnclaveReport> enclave, Optional<TdReport> td) {}
 
   /** The quoting enclave's report, with its signature and certification data. */

@@ -11,9 +11,9 @@ final class QuoteFacts {
   private QuoteFacts() {}
 
   /**
-   * Reads a quote into facts.
+   * Adds the quote's values to the facts.
    *
-   * @return the measurements that a policy may name
+   * @return the measurements that a policy can restrict, by name
    */
   static Map<String, String> read(Quote quote, Facts.Builder facts) {
     Map<String, String> measured = new HashMap<>();
@@ -53,7 +53,7 @@ final class QuoteFacts {
     }
   }
 
-  /** Offsets of sgx_report2_body_v1_5_ex_t in Intel's sgx_quote_5.h. */
+  /** Adds the extended TD report's fields (sgx_report2_body_v1_5_ex_t in Intel's sgx_quote_5.h). */
   private static void extended(TdReport report, Facts.Builder facts) {
     facts
         .identity("vmid", report.hex(648, 1))

@@ -38,7 +38,6 @@ public record QuotePlatform(boolean tdx, Optional<String> fmspc, Optional<String
         Optional.of(leaf.issuerCommonName().contains("Processor") ? "processor" : "platform"));
   }
 
-  /** Returns the collateral that is needed to verify the quote. */
   public Need need() {
     return new Need.Intel(tdx, fmspc, ca);
   }

@@ -16,16 +16,16 @@ import network.assay.oracle.verify.attest.x509.VerifyKey;
  */
 record SignedJson(byte[] json, int from, int to, byte[] signature) {
 
-  /** TCB info of the largest platforms is some 40 kB. */
+  /** The size limit. The TCB info of the largest platforms has about 40 kB. */
   static final int BYTES_MAX = 512 << 10;
 
   private static final byte[] SIGNATURE =
       "signature".getBytes(java.nio.charset.StandardCharsets.US_ASCII);
 
   /**
-   * Finds body and signature.
+   * Locates the body in the JSON, and parses the signature.
    *
-   * @param bodyName "tcbInfo" or "enclaveIdentity"
+   * @param bodyName the body's field name: "tcbInfo" or "enclaveIdentity"
    */
   static SignedJson parse(byte[] json, String bodyName) {
     if (json.length > BYTES_MAX) {
@@ -54,12 +54,10 @@ record SignedJson(byte[] json, int from, int to, byte[] signature) {
     return new SignedJson(json, range[0], range[1], signature[0]);
   }
 
-  /** Whether this certificate's key signed the body. */
   boolean signedBy(Cert signer) {
     return signedBy(signer.key());
   }
 
-  /** Whether this key signed the body. */
   boolean signedBy(VerifyKey signer) {
     byte[] hash = hash();
     return signer instanceof EcKey key
@@ -67,7 +65,6 @@ record SignedJson(byte[] json, int from, int to, byte[] signature) {
         && key.verifiesRaw(hash, signature);
   }
 
-  /** A reader over the body. */
   JsonReader body() {
     return new JsonReader(json, from, to);
   }

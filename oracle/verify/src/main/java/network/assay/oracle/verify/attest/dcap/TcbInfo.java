@@ -60,7 +60,6 @@ record TcbInfo(
     return fields.done();
   }
 
-  /** Collects the fields during parsing. */
   private static final class Fields {
     private int seen;
     private @Nullable String id;
@@ -102,7 +101,8 @@ record TcbInfo(
     }
 
     /**
-     * Reads the levels, or defers that if version and id, which define their format, come later.
+     * Reads the TCB levels. Their format depends on the fields "version" and "id", so reading is
+     * deferred if those fields have not been parsed yet.
      */
     private void levels(JsonReader in) {
       if (version == 0 || (version == 3 && id == null)) {

@@ -44,7 +44,6 @@ record TcbLevel(
     return JsonReader.names(names);
   }
 
-  /** Reads a level of TCB info of this version. */
   static TcbLevel read(JsonReader in, int version, boolean isTdx) {
     int[] sgx = new int[COMPONENTS];
     int[] tdx = isTdx ? new int[COMPONENTS] : new int[0];
@@ -113,7 +112,7 @@ record TcbLevel(
     return pceSvn[0];
   }
 
-  /** Keeps an SVN's low 8 bits, as Intel's library does. Its published sample has larger values. */
+  /** Reads an SVN and keeps its low 8 bits, like Intel's library. Intel's sample exceeds 255. */
   private static int svn(JsonReader in) {
     return in.number(0xffff) & 0xff;
   }

@@ -31,7 +31,10 @@ final class TcbRules {
       List<String> partAdvisories,
       String levels) {}
 
-  /** Evaluates SGX: the first level that the platform reaches, combined with the QE's status. */
+  /**
+   * Returns an SGX platform's status: that of the first TCB level whose minimum versions the
+   * platform meets, combined with the quoting enclave's status.
+   */
   static Outcome sgx(TcbInfo info, PckExtension pck, Optional<IsvLevel> qe) {
     for (TcbLevel level : info.levels()) {
       if (reaches(pck, level)) {
@@ -46,7 +49,9 @@ final class TcbRules {
     return notSupported("no level that the platform reaches");
   }
 
-  /** Evaluates TDX, combining the status of the platform, TDX components, module and QE. */
+  /**
+   * Returns a TDX platform's status, combined from its SGX, TDX, module and quoting enclave levels.
+   */
   static Outcome tdx(TcbInfo info, PckExtension pck, TdReport td, Optional<IsvLevel> qe) {
     byte[] svn = td.teeTcbSvn();
     Optional<TdxModule> module = module(info, svn[1] & 0xff);
@@ -129,7 +134,8 @@ final class TcbRules {
   }
 
   /**
-   * Compares the TDX SVNs, except 0 and 1 for a module version above 0, which has its own levels.
+   * Whether every TDX SVN is at least the level's. If the module's major version (byte 1) is above
+   * 0, bytes 0 and 1 are skipped, because they are checked against the module's own levels.
    */
   private static boolean reaches(byte[] teeTcbSvn, TcbLevel level) {
     int[] want = level.tdx();
@@ -208,7 +214,10 @@ final class TcbRules {
         : TcbStatus.TD_RELAUNCH_ADVISED;
   }
 
-  /** Combines with the QE's status. Anything but up to date or revoked counts as out of date. */
+  /**
+   * Combines a status with the quoting enclave's status. An enclave that is neither up to date nor
+   * revoked counts as out of date.
+   */
   private static TcbStatus withQe(TcbStatus status, Optional<IsvLevel> qe) {
     if (qe.isEmpty()) {
       return TcbStatus.NOT_SUPPORTED;

@@ -28,7 +28,7 @@ record TdReport(byte[] raw) {
     return part(112, 8);
   }
 
-  /** Whether any TUD attribute bit (7:0, with DEBUG at 0) is set. Such a TD is not protected. */
+  /** Whether a "TD under debug" attribute (bits 0 to 7) is set. Such a TD is not protected. */
   boolean debug() {
     return raw[120] != 0;
   }

@@ -14,7 +14,7 @@ record Updates(Instant issueDate, Instant nextUpdate) {
     return !at.isBefore(issueDate) && !at.isAfter(nextUpdate);
   }
 
-  /** Reads YYYY-MM-DDThh:mm:ssZ. */
+  /** Parses a timestamp of the form YYYY-MM-DDThh:mm:ssZ. */
   static Instant date(String text) {
     if (text.length() == 20 && fits(text)) {
       try {

@@ -35,13 +35,11 @@ public record Ear(
     Optional<byte[]> rawEvidence,
     Optional<String> nonce,
     Map<String, Submodule> submods) {
-  /**
-   * The profile of draft-ietf-rats-ear-04, which we issue; its claims are "ear_status" and so on.
-   */
+  /** The profile that Assay issues (draft-ietf-rats-ear-04), with claim names like "ear_status". */
   public static final String PROFILE = "tag:ietf.org,2026:rats/ear#04";
 
   /**
-   * The profile of the first drafts, as Veraison issued it; its claims are "ear.status" and so on.
+   * The early drafts' profile, as the Veraison verifier issued it, with names like "ear.status".
    */
   public static final String VERAISON_PROFILE = "tag:github.com,2023:veraison/ear";
 
@@ -217,7 +215,7 @@ public record Ear(
     }
   }
 
-  /** The claims set as JSON, in a fixed order and the profile's own names. */
+  /** Serializes the claims as JSON, in a fixed order and with the profile's claim names. */
   public byte[] toJson() {
     String prefix = prefix(profile);
     String dash = dash(profile);

@@ -16,9 +16,9 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Converts appraisals to an EAR. Accepted maps to affirming, rejected to contraindicated, and
- * inconclusive to warning. The vector rates hardware and executables separately: 2 if their claims
- * hold, 33 if one is missing, and 96 if one fails.
+ * Converts appraisals to an EAT Attestation Result (EAR). Accepted maps to affirming, rejected to
+ * contraindicated, and inconclusive to warning. The trustworthiness vector rates hardware and
+ * executables separately: 2 if their checks pass, 33 if one could not run, and 96 if one fails.
  */
 public final class EarIssuer {
   /** The name of the extension that lists Assay's own claims in each submodule. */
@@ -69,7 +69,7 @@ public final class EarIssuer {
     };
   }
 
-  /** Whether the claim concerns measured software. All other claims count as hardware. */
+  /** Whether the claim counts toward the "executables" rating instead of the "hardware" rating. */
   private static boolean isAboutExecutables(Claim claim) {
     return claim.name().startsWith("measurements") || claim.name().endsWith(".measurements");
   }

@@ -20,8 +20,8 @@ import tools.jackson.databind.JsonNode;
 import network.assay.oracle.verify.attest.json.StrictJson;
 
 /**
- * Verifies an EAR that another verifier issued. No vendor pins such keys, so the caller supplies
- * the trusted ones. An unsigned claims set is parsed, but never accepted.
+ * Verifies an EAT Attestation Result (EAR) that another verifier issued. The caller supplies the
+ * trusted keys, because none are built in. An unsigned EAR is parsed, but never accepted.
  */
 public final class EarVerifier implements FamilyVerifier {
   /** The allowed clock skew between the issuer and this machine. */
@@ -29,7 +29,6 @@ public final class EarVerifier implements FamilyVerifier {
 
   private final List<VerifyKey> trusted;
 
-  /** A verifier that trusts results signed by one of these keys. */
   public EarVerifier(List<? extends VerifyKey> trusted) {
     this.trusted = List.copyOf(trusted);
   }

@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 public enum Tier {
   /** The verifier affirms trust (2 to 31, or -32 to -2). */
   AFFIRMING(2),
-  /** Nothing is claimed (-1 to 1). */
+  /** The verifier makes no assertion (-1 to 1). */
   NONE(0),
   /** Trusted only with reservations (32 to 95, or -96 to -33). */
   WARNING(32),
@@ -29,7 +29,6 @@ public enum Tier {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** The tier that a value of the trustworthiness vector belongs to. */
   public static Tier of(int value) {
     if (value >= -1 && value <= 1) {
       return NONE;

@@ -12,7 +12,7 @@ import network.assay.oracle.verify.attest.wire.ByteReader;
  * @param logAddress the start address of the log area
  */
 public record CcelTable(int ccType, int ccSubtype, long logBytesMin, long logAddress) {
-  /** The size of a 36-byte header, type, subtype, two reserved bytes, length and address. */
+  /** The table's size: a 36-byte header, type, subtype, two reserved bytes, length and address. */
   public static final int BYTES = 56;
 
   private static final long SIGNATURE = 0x4343454cL;

@@ -28,7 +28,7 @@ public record EventLog(
     Optional<Integer> startupLocality,
     boolean legacy,
     int usedBytes) {
-  /** Real boot logs have up to 120 events, and extensions such as IMA add more. */
+  /** The limit on events. It is far above a typical boot log, to leave room for runtime events. */
   static final int EVENTS_MAX = 16_384;
 
   private static final int ALGORITHMS_MAX = 5;
@@ -36,7 +36,7 @@ public record EventLog(
   private static final byte[] HEADER = "Spec ID Event03\0".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] LOCALITY = "StartupLocality\0".getBytes(StandardCharsets.US_ASCII);
 
-  /** Whether bytes begin like a log of either format. */
+  /** Whether the bytes begin like a TCG event log, in the crypto-agile or the SHA-1 format. */
   public static boolean looksLike(byte[] raw) {
     if (raw.length < 32 + HEADER.length) {
       return false;
@@ -52,7 +52,10 @@ public record EventLog(
     return same && (raw[32 + digit] == '0' || raw[32 + digit] == '2');
   }
 
-  /** A SHA-1 log begins with EV_S_CRTM_VERSION, EV_S_CRTM_CONTENTS or EV_POST_CODE for PCR0. */
+  /**
+   * Whether the first event fits a SHA-1 log: EV_S_CRTM_VERSION, EV_S_CRTM_CONTENTS, EV_POST_CODE
+   * or a TPM 1.2 Spec ID event, for PCR0.
+   */
   private static boolean looksLegacy(byte[] raw) {
     ByteReader in = new ByteReader(raw, "event");
     long index = in.u32le();

@@ -90,8 +90,8 @@ public final class EventLogVerifier implements FamilyVerifier {
   }
 
   /**
-   * Whether this is a confidential-computing (CC) log rather than a TPM's. An attached TD quote or
-   * CCEL table proves it. Otherwise it must use only registers 1 to 4 and a single hash algorithm.
+   * Whether this is a confidential-computing (CC) log rather than a TPM's log. It is if a TD quote
+   * or CCEL table is attached, or if it uses only registers 1 to 4 and a single hash algorithm.
    */
   private static boolean confidential(EventLog log, List<byte[]> attachments) {
     if (attachments.stream().anyMatch(TdxRegisters::looksLike)
@@ -124,7 +124,9 @@ public final class EventLogVerifier implements FamilyVerifier {
         .identity("kind", cc ? "cc" : log.legacy() ? "tpm-sha1" : "tpm");
   }
 
-  /** Allows one separator in each of PCR0 to PCR7, because a second could fake a reboot. */
+  /**
+   * Checks that PCR0 to PCR7 each have at most one separator event. Another could fake a reboot.
+   */
   private static void separators(Claims claims, EventLog log) {
     int[] counts = new int[8];
     for (LogEvent event : log.events()) {

@@ -22,7 +22,6 @@ public enum HashAlgorithm {
     this.title = title;
   }
 
-  /** TPM_ALG_ID. */
   public int id() {
     return id;
   }
@@ -47,7 +46,6 @@ public enum HashAlgorithm {
     return Optional.empty();
   }
 
-  /** Hashes the concatenated parts. */
   public byte[] digest(byte[]... parts) {
     if (this == SM3) {
       return sm3(parts);

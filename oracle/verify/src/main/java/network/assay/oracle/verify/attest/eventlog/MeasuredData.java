@@ -11,10 +11,10 @@ import org.bouncycastle.util.Pack;
  * description, such as an image's path, the digest cannot be recomputed and the data is untrusted.
  */
 public final class MeasuredData {
-  /** GUID, two lengths of eight bytes: UEFI_VARIABLE_DATA before the name. */
+  /** The bytes before the name in UEFI_VARIABLE_DATA: a GUID and two 8-byte lengths. */
   private static final int VARIABLE_HEADER = 32;
 
-  /** What boot loaders write before the string that they measure. */
+  /** The prefixes that boot loaders put before a logged string, but exclude from its digest. */
   private static final List<String> LOADER_PREFIXES =
       List.of("grub_cmd: ", "kernel_cmdline: ", "module_cmdline: ", "grub_kernel_cmdline ");
 
@@ -33,7 +33,10 @@ public final class MeasuredData {
 
   private MeasuredData() {}
 
-  /** Whether a digest mismatch proves tampering. It does not if the log omits the data. */
+  /**
+   * Whether the event's digest must be the hash of its logged data, so that a mismatch proves
+   * tampering. For other events, the log may only describe what was measured.
+   */
   static boolean mustMatch(LogEvent event) {
     if (event.type() == LogEvent.IPL) {
       String text = new String(event.data(), StandardCharsets.ISO_8859_1);
@@ -65,7 +68,9 @@ public final class MeasuredData {
     return event.type() == LogEvent.EVENT_TAG && tagged(data, digest, algorithm);
   }
 
-  /** Some firmware measures the variable's contents alone. */
+  /**
+   * Whether the digest is the hash of only a UEFI variable's contents, as some firmware logs it.
+   */
   private static boolean variable(byte[] data, byte[] digest, HashAlgorithm algorithm) {
     if (data.length < VARIABLE_HEADER) {
       return false;
@@ -97,7 +102,10 @@ public final class MeasuredData {
     return false;
   }
 
-  /** Builds of GRUB hash a string with or without its NUL, and some log a stray byte after it. */
+  /**
+   * Whether the digest is the hash of this string, with or without its final NUL. GRUB builds
+   * differ in that, and some log a stray byte after the NUL.
+   */
   private static boolean cString(byte[] data, byte[] digest, HashAlgorithm algorithm) {
     boolean hasStrayByte = data.length >= 2 && data[data.length - 2] == 0;
     byte[] string = hasStrayByte ? Arrays.copyOf(data, data.length - 1) : data;
@@ -105,7 +113,7 @@ public final class MeasuredData {
         || Arrays.equals(digest, algorithm.digest(string));
   }
 
-  /** TCG_PCClientTaggedEvent: id, length, and the data that is measured. */
+  /** Whether the digest is the hash of a TCG_PCClientTaggedEvent's data, without id and length. */
   private static boolean tagged(byte[] data, byte[] digest, HashAlgorithm algorithm) {
     return data.length >= 8
         && Pack.littleEndianToInt(data, 4) == data.length - 8

@@ -21,7 +21,7 @@ public final class RegisterChecks {
     data(claims, log, bank);
   }
 
-  /** Whether the log gives exactly the quoted value of every PCR that it touches. */
+  /** Whether replaying the log gives the quoted value of every PCR that the log extends. */
   public static boolean explains(EventLog log, HashAlgorithm bank, Map<Integer, byte[]> quoted) {
     return Replay.registers(log, bank, false).entrySet().stream()
         .allMatch(register ->
@@ -29,7 +29,10 @@ public final class RegisterChecks {
                 && Arrays.equals(register.getValue(), quoted.get(register.getKey())));
   }
 
-  /** Compares the log with RTMRs. Index 1 is RTMR0, and index 0 (MRTD) must not be extended. */
+  /**
+   * Compares the log with a TD quote's runtime registers (RTMRs). The log's index 1 is RTMR0. Its
+   * index 0 is MRTD, which no event may extend.
+   */
   public static void rtmrs(Claims claims, EventLog log, Map<Integer, byte[]> rtmrs) {
     if (!log.algorithms().contains(HashAlgorithm.SHA384)) {
       claims.fails("eventlog.bank", log.algorithms().toString(), "digests of SHA-384");

@@ -28,7 +28,10 @@ public final class Replay {
     return registers;
   }
 
-  /** Registers start as zeros, but PCR0 ends in the startup locality, and PCR17 to 22 are ones. */
+  /**
+   * Returns a register's initial value, which is usually all zeros. In a TPM, the last byte of PCR0
+   * is the startup locality, and PCR17 to PCR22 are filled with 0xff.
+   */
   private static byte[] initial(EventLog log, int index, HashAlgorithm algorithm, boolean cc) {
     byte[] initial = new byte[algorithm.bytes()];
     if (cc) {

@@ -22,7 +22,6 @@ public record TdxRegisters(byte[] mrtd, List<byte[]> rtmrs, byte[] reportData) {
   private static final int MR_BYTES = 48;
   private static final int TDX = 0x81;
 
-  /** Whether bytes begin like a TD quote. */
   public static boolean looksLike(byte[] raw) {
     return raw.length > HEADER + 6 + BODY
         && (raw[0] == 4 || raw[0] == 5)

@@ -34,7 +34,7 @@ public final class AttestedJobs {
     return rules.policy();
   }
 
-  /** Whether a policy exists for this job. Attested containers need their own. */
+  /** Whether a policy exists for this job. Attested containers need a separate policy. */
   public boolean judges(JobSpec spec) {
     return !spec.isAttestedContainer() || rules.containers().isPresent();
   }
@@ -84,7 +84,10 @@ public final class AttestedJobs {
         : rules.appraise(evidence, bound);
   }
 
-  /** The appraisal rejects a GPU that appears twice, so counting the reports is enough. */
+  /**
+   * Verifies an attested container's evidence, which needs a report for each ordered GPU. Counting
+   * the reports is enough, because the appraisal rejects a GPU that appears twice.
+   */
   private Finding container(EvidencePackage evidence, JobSpec spec, Bytes32 run) {
     int ordered = spec.container().orElseThrow().gpus();
     long reports =

@@ -34,7 +34,7 @@ public final class DocumentRules implements HardwareRules {
     this(verifiers, anchors, document, Optional.empty());
   }
 
-  /** Also takes a policy that lists the machines that may run attested containers. */
+  /** Creates the rules, with an optional second policy for attested containers. */
   public DocumentRules(
       Attestation verifiers,
       TrustAnchors anchors,
@@ -69,7 +69,7 @@ public final class DocumentRules implements HardwareRules {
     return new Composition(verifiers, anchors, document);
   }
 
-  /** Hashes the document and the roots, so that any difference between two oracles is visible. */
+  /** Hashes the policy document and the trusted roots, so that oracles can detect a difference. */
   private static Bytes32 identity(TrustAnchors anchors, PolicyDocument document) {
     Set<String> roots = new TreeSet<>();
     for (Anchor anchor : Anchor.values()) {

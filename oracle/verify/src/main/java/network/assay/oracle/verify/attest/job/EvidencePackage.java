@@ -27,7 +27,7 @@ import network.assay.oracle.verify.attest.Family;
  */
 public record EvidencePackage(
     long madeAt, List<Evidence> evidence, List<Collateral.Item> collateral) {
-  /** Enough for a host with eight GPUs and four switches, with room to spare. */
+  /** The most pieces of evidence: enough for a host with eight GPUs and four switches. */
   public static final int EVIDENCE_MAX = 16;
 
   public static final int COLLATERAL_MAX = 64;
@@ -52,7 +52,7 @@ public record EvidencePackage(
     }
   }
 
-  /** The host's family: the section's first byte. */
+  /** Returns the family of the host's evidence, whose code is the bundle section's first byte. */
   public Family family() {
     return evidence.getFirst().family();
   }
@@ -66,7 +66,7 @@ public record EvidencePackage(
     return Collateral.of(collateral);
   }
 
-  /** The canonical bytes, without the family byte before them. */
+  /** Encodes the package, without the family byte that precedes it in a bundle. */
   public byte[] encode() {
     Bytes out = Bytes.start().u40(madeAt).u8(evidence.size());
     for (Evidence piece : evidence) {

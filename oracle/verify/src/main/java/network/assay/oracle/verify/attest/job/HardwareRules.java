@@ -6,7 +6,7 @@ import network.assay.oracle.verify.Finding;
 
 /**
  * The policy by which an oracle accepts a job's TEE evidence. All oracles of a committee must use
- * the same one. Its hash is in the evidence leaf, so oracles with different policies cannot agree.
+ * the same policy, because its hash is part of each verdict's evidence leaf.
  */
 public interface HardwareRules {
 
@@ -35,16 +35,16 @@ public interface HardwareRules {
   }
 
   /**
-   * The rules for attested inference at this moment. A window names no policy, so these may change
-   * while an oracle runs.
+   * Returns the current rules for attested inference. They may change while an oracle runs, because
+   * a batch of inference responses, unlike a job's verdict, records no policy hash.
    */
   default HardwareRules forInference() {
     return this;
   }
 
   /**
-   * The separate rules for containers, whose binding is a {@link ContainerBinding#run} digest.
-   * Empty if this verifier judges no attested containers.
+   * Returns the separate rules for attested containers, or empty if there are none. Their {@code
+   * binding} argument is the hash that {@link ContainerBinding#run} computes.
    */
   default Optional<HardwareRules> containers() {
     return Optional.empty();

@@ -17,14 +17,14 @@ public final class Simulator {
   /** The chain id of Assay's devnet, Anvil and Hardhat. */
   private static final long DEVELOPMENT_CHAIN = 31_337;
 
-  /** The order of the certificates in a simulator's root file. Only the first is required. */
+  /** The purpose of each certificate in a simulator's root file. Only the first is required. */
   private static final List<Anchor> ROOTS =
       List.of(Anchor.INTEL_SGX, Anchor.NVIDIA_DEVICE, Anchor.NVIDIA_RIM);
 
   private Simulator() {}
 
   /**
-   * Trusts the roots of a simulated host, of its GPU and of that GPU's manifests, and no others.
+   * Reads a simulator's root file, and trusts only its roots: for the host, GPU and GPU manifests.
    */
   public static TrustAnchors anchors(byte[] rootFile) {
     List<Cert> roots = Cert.parseAll(rootFile, ROOTS.size());

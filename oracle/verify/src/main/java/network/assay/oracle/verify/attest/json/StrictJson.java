@@ -87,7 +87,6 @@ public final class StrictJson {
     return Optional.of(member.stringValue());
   }
 
-  /** Returns a required string field. */
   public static String needText(JsonNode node, String key, String reason) {
     return text(node, key, reason)
         .orElseThrow(() -> new AttestException(reason, "no " + key, "a string " + key));

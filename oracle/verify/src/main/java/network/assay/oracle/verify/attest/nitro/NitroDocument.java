@@ -32,7 +32,7 @@ record NitroDocument(
     Optional<byte[]> nonce) {
   private static final int CERTIFICATE_BYTES_MAX = 1024;
 
-  /** AWS specifies no limit. Its own CA bundles have four certificates. */
+  /** The most certificates in a CA bundle. AWS specifies no limit, and its bundles have four. */
   private static final int BUNDLE_MAX = 8;
 
   private static final int PCR_MAX = 31;
@@ -40,7 +40,7 @@ record NitroDocument(
   private static final int KEY_BYTES_MAX = 1024;
   private static final int USER_BYTES_MAX = 1024;
 
-  /** 2^53 ms is the year 287396, which is beyond any real clock and still fits an Instant. */
+  /** The latest accepted timestamp. It is beyond any real clock, and still fits an Instant. */
   private static final long MILLIS_MAX = 1L << 53;
 
   /**

@@ -123,10 +123,10 @@ final class DeviceCheck {
         facts.signedBy(good.root().sha256());
         facts.valid(good.from(), good.until());
         facts.identity("gpu-certificate", good.leaf().sha256());
-        // ECDSA signatures are malleable, so identify the chip by its key, not its certificate.
+        // Identify the chip by its key: ECDSA malleability lets one key have two certificates.
         Cert chip = good.path().get(Math.min(1, good.path().size() - 1));
         facts.identity(BoardRule.CHIP_KEY, Hashes.sha256Hex(chip.spki()));
-        // The leaf is derived from the firmware, so NVIDIA has no revocation status for it.
+        // Skip the leaf: the device derives it from its firmware, so NVIDIA has no status for it.
         List<Cert> revocable = good.path().subList(1, good.path().size());
         Revocation.check("device.revocation", revocable, materials, at, claims, facts);
         return Optional.of(signer);
@@ -198,7 +198,7 @@ final class DeviceCheck {
         device.arch().orElse("HOPPER, BLACKWELL or LS10"));
   }
 
-  /** The chip in a certificate's name: "GH100 A01 GSP FMC LF" → "GH100", "LS_10 A01 …" → "LS10". */
+  /** Returns the chip model from a certificate's name, such as "GH100" or "LS10" (from "LS_10"). */
   static String chip(Cert leaf) {
     String name = leaf.commonName();
     int end = name.indexOf(' ');
@@ -314,7 +314,8 @@ final class DeviceCheck {
     compare(driver, vbios, report, nvdec0, claims);
     boolean complete = all.size() == (gpu ? 2 : 1);
     if (complete && claims.noneFails()) {
-      // A full match implies release firmware, which disables debugging. NVIDIA infers the same.
+      // All measurements match release firmware, which disables debugging. NVIDIA's verifier draws
+      // the same conclusion.
       facts.debug(false);
     }
   }

@@ -33,7 +33,7 @@ record DeviceEvidence(
     Optional<String> driver,
     Optional<String> vbios) {
 
-  /** Above a host's maximum of 16 GPUs, and low enough for all their claims to fit in one list. */
+  /** The most devices in one piece of evidence. A host has at most 16 GPUs. */
   static final int DEVICES_MAX = 24;
 
   private static final int JSON_BYTES_MAX = 4 << 20;

@@ -36,7 +36,7 @@ record Materials(
 
   private static final int CHAIN_MAX = 32;
 
-  /** Prefixed to a certificate's serial number, this is the key of its OCSP request's nonce. */
+  /** The prefix of the lookup key for an OCSP request's nonce. The certificate's serial follows. */
   static final String NONCE_OF = "nonce/";
 
   static Materials of(

@@ -18,16 +18,15 @@ import network.assay.oracle.verify.attest.AttestException;
  * profile, major, minor, 2 bytes), and its fields have a {@code u16 value type} after the type.
  */
 public final class OpaqueData {
-  /** Version of the driver, ASCII; only a GPU's report has it. */
+  /** The field with the driver's version in ASCII. Only a GPU's report has it. */
   public static final int DRIVER_VERSION = 3;
 
-  /** Version of the VBIOS: packed in 8 bytes by a GPU, ASCII by a switch. */
+  /** The field with the VBIOS version: 8 packed bytes for a GPU, or ASCII for a switch. */
   public static final int VBIOS_VERSION = 6;
 
-  /** 0xAA if the first video decoder is on, and 0x55 if it is off. */
+  /** The field with the first video decoder's state: 0xAA for on, or 0x55 for off. */
   public static final int NVDEC0_STATUS = 11;
 
-  /** The board's number. */
   public static final int BOARD_ID = 14;
 
   /** The chip's SKU in ASCII, as it appears in the id of a VBIOS manifest. */
@@ -48,10 +47,10 @@ public final class OpaqueData {
   /** The ids of the GPUs that a switch is connected to. */
   public static final int SWITCH_GPU_PDIS = 26;
 
-  /** The version of the layout without a header. Older reports lack this field. */
+  /** The field with the data's version, in the layout without a header. Older reports lack it. */
   public static final int DATA_VERSION = 34;
 
-  /** The chip family in the id of a Blackwell driver's manifest, ASCII. */
+  /** The chip family in ASCII, as it appears in the id of a Blackwell driver's manifest. */
   public static final int CHIP_INFO = 35;
 
   /** The device's confidential-computing mode. Present from data version 1. */
@@ -131,7 +130,7 @@ public final class OpaqueData {
     return new AttestException("MALFORMED_OPAQUE_DATA", got, want);
   }
 
-  /** The types of the fields that NVIDIA's SDK requires of a GPU, and that this report lacks. */
+  /** Returns the type of each field that NVIDIA's SDK requires of a GPU and this report lacks. */
   List<Integer> missingGpuFields() {
     List<Integer> missing =
         new ArrayList<>(List.of(DRIVER_VERSION, CHIP_SKU, PROJECT, PROJECT_SKU));
@@ -143,12 +142,11 @@ public final class OpaqueData {
     return missing;
   }
 
-  /** A field's bytes. */
   public Optional<byte[]> field(int type) {
     return Optional.ofNullable(fields.get(type)).map(byte[]::clone);
   }
 
-  /** Types of all fields, ascending. */
+  /** Returns the types of all fields, in ascending order. */
   public java.util.Set<Integer> types() {
     return Collections.unmodifiableSet(fields.keySet());
   }

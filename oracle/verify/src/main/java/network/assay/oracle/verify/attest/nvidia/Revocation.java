@@ -13,15 +13,15 @@ import network.assay.oracle.verify.attest.x509.OcspResponse.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks certificates by OCSP, whether or not they name a responder: the BROM certificate, which
- * identifies one GPU, names none. A good response is fresh, is signed for the issuer, and carries
- * the request's nonce if that is known.
+ * Checks by OCSP whether certificates are revoked, even if they name no OCSP responder: the boot
+ * ROM certificate, which identifies one GPU, names none. A response must be fresh, be signed by the
+ * issuer or its responder, and contain the request's nonce if that is known.
  */
 final class Revocation {
   private Revocation() {}
 
   /**
-   * Makes one claim for a whole path.
+   * Checks a certificate chain for revocation, and records the result as one claim.
    *
    * @param path the certificates to check, each followed by its issuer, and then the root
    */

@@ -28,10 +28,9 @@ public record Rim(
     List<String> unread,
     XmlSignature signature) {
 
-  /** Namespace of SWID tags. */
   public static final String SWID = "http://standards.iso.org/iso/19770/-2/2015/schema.xsd";
 
-  /** Key prefix of manifests that are found by their version and not by their official id. */
+  /** The prefix of the lookup key that finds a manifest by its version instead of its id. */
   public static final String BY_VERSION = "version/";
 
   private static final List<String> HASH_NAMESPACES =
@@ -45,7 +44,6 @@ public record Rim(
 
   /** The expected (golden) value of one measurement, which may be any of the alternatives. */
   public record Golden(String name, List<byte[]> alternatives) {
-    /** Whether a device's value is one of the alternatives, in length and bytes. */
     public boolean matches(byte[] value) {
       return alternatives.stream().anyMatch(expected -> Arrays.equals(expected, value));
     }
