@@ -1,7 +1,4 @@
-/**
- * Chain access: the only hand-written code that touches web3j. Start at {@code rpc}, then {@code
- * follow} and {@code send}.
- */
+/** Access to the blockchain. Start reading at {@code rpc}, then {@code follow} and {@code send}. */
 @NullMarked
 package network.assay.contracts.client;
 

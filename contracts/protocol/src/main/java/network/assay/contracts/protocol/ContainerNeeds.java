@@ -34,7 +34,6 @@ public record ContainerNeeds(
     }
   }
 
-  /** Creates requirements without attestation. */
   public ContainerNeeds(boolean sealed, boolean egress, boolean serve, boolean extended) {
     this(sealed, egress, serve, extended, Attested.NONE);
   }

@@ -49,7 +49,6 @@ public record EvidenceBundle(
    */
   public record SignedNonce(Address oracle, Bytes32 nonce, long issuedAt, Signature signature) {}
 
-  /** Creates a bundle without container evidence. */
   public EvidenceBundle(
       byte[] spec,
       Order order,
@@ -86,7 +85,6 @@ public record EvidenceBundle(
     nonces = List.copyOf(nonces);
   }
 
-  /** Returns the bundle's canonical encoding. */
   public byte[] encode() {
     Bytes out = Bytes.start().raw(MAGIC);
     section(out, 1, spec);

@@ -49,7 +49,7 @@ import network.assay.contracts.protocol.Keccak;
 public final class Deployer {
   private static final long STEP_TIMEOUT_S = 180;
 
-  /** The factory reports a creation that ran out of gas as CreationFailed. */
+  /** Revert reasons that can mean too little gas. The factory reports that as CreationFailed. */
   private static final Set<String> OUT_OF_GAS = Set.of("GasAboveCap", "CreationFailed");
 
   /**
@@ -75,7 +75,6 @@ public final class Deployer {
     this(rpc, sender, line -> {});
   }
 
-  /** Creates a deployer that passes a message to {@code progress} for each step. */
   public Deployer(RpcEndpoints rpc, TransactionSender sender, Consumer<String> progress) {
     this.rpc = rpc;
     this.sender = sender;
@@ -91,7 +90,7 @@ public final class Deployer {
     return steps.book(rpc.chainId(), block, create(steps, _ -> true));
   }
 
-  /** A block before which none of the contracts existed, even if an earlier run created some. */
+  /** Returns a block that precedes all of the contracts, even those from an earlier run. */
   private long blockBefore(DeploymentSteps steps) {
     long block = rpc.read("the head", node -> node.headNumber());
     CreationBlocks created = new CreationBlocks(rpc);
@@ -109,7 +108,7 @@ public final class Deployer {
     return block;
   }
 
-  /** Creates the chosen contracts that are missing, and returns the entries of all chosen ones. */
+  /** Deploys those chosen contracts that do not exist yet, and describes all chosen ones. */
   Map<String, Deployment.Contract> create(DeploymentSteps steps, Predicate<DeploymentStep> chosen) {
     makeFactory();
     List<DeploymentStep> list = steps.list().stream().filter(chosen).toList();
@@ -131,7 +130,7 @@ public final class Deployer {
   }
 
   /**
-   * Lists a model of a new deployment as the governor's, skipping steps that are already done.
+   * Adds a model to a new deployment's official list, skipping steps that are already done.
    *
    * @return false if the initial listing period has ended, so that the model needs a proposal
    */
@@ -189,8 +188,8 @@ public final class Deployer {
   }
 
   /**
-   * Continues the attempt that is in flight, or starts a new one. The journal never repeats an
-   * attempt that failed, and the factory never creates a contract twice.
+   * Submits the transaction, or resumes a pending attempt. A retry gets a new id, because the
+   * sender never resends a failed id. The factory never creates a contract twice.
    */
   private CompletableFuture<TxOutcome> submit(TxIntent intent) {
     String id = attemptIds(intent.id()).filter(each -> !hasFailed(each)).findFirst().orElseThrow();
@@ -278,7 +277,7 @@ public final class Deployer {
     }
     if (outcome instanceof TxOutcome.Refused refused
         && OUT_OF_GAS.contains(refused.reason().name())) {
-      // Endpoints cap their estimates, geth at 50 million gas, which can be less than a block has.
+      // Endpoints cap gas estimates (geth at 50 million), possibly below the block's limit.
       DeploymentGas.Figure bound = gas.upperBound(step, steps);
       if (bound.gas() > GasLimits.EXECUTION_GAS_MAX && bound.gas() <= bound.gasLimit()) {
         progress.accept(

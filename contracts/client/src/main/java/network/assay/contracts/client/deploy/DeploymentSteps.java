@@ -24,7 +24,6 @@ import network.assay.contracts.protocol.Keccak;
  * bytecode in {@link Bytecode}.
  */
 public final class DeploymentSteps {
-  /** The address of the deterministic deployment proxy. */
   public static final Address DETERMINISTIC_PROXY = CreationAddresses.DETERMINISTIC_PROXY;
 
   /** The proxy's runtime code, for the genesis block of a private chain. */
@@ -62,12 +61,11 @@ public final class DeploymentSteps {
     add("SignedWithdrawals", Constructors::signedWithdrawals);
   }
 
-  /** Returns the steps of the plan for the given deployer account. */
   public static DeploymentSteps of(Address deployer, DeploymentPlan plan) {
     return new DeploymentSteps(deployer, plan, Optional.empty(), Set.of());
   }
 
-  /** Only the contracts that an {@link Upgrade} creates, wired to those that it keeps. */
+  /** Returns the steps for only those contracts that an {@link Upgrade} creates. */
   static DeploymentSteps upgrading(
       Address deployer, DeploymentPlan plan, Deployment old, UpgradeScope scope) {
     return new DeploymentSteps(deployer, plan, Optional.of(old), scope.created(old));
@@ -97,7 +95,7 @@ public final class DeploymentSteps {
     return Keccak.hashUtf8(fingerprint.hex() + "|" + name);
   }
 
-  /** The address of a contract that is kept, or that has a transaction of its own. */
+  /** Returns a contract's address, unless another contract's constructor creates it. */
   Address at(String name) {
     return isKept(name)
         ? upgraded.orElseThrow().place(name)
@@ -137,7 +135,6 @@ public final class DeploymentSteps {
         contracts);
   }
 
-  /** Adds the token, the device and oracle registries, the vault and the stake manager. */
   private void addCore() {
     if (plan.minter().isPresent()) {
       add("TeamDollar", Constructors::teamDollar);

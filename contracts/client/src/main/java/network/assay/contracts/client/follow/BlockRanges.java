@@ -26,7 +26,7 @@ final class BlockRanges {
   /** The target limit on logs per response: about 12 MB of JSON, well below the size limit. */
   private static final int LOGS_WANTED_MAX = 20_000;
 
-  /** The most log queries per range. They share one reorganisation check of the range's ends. */
+  /** The limit on log queries per range. One reorganisation check covers all of them. */
   private static final int REQUESTS_MAX = 40;
 
   private static final int NARROW_BLOCKS = 500;
@@ -74,7 +74,7 @@ final class BlockRanges {
     }
   }
 
-  /** The blocks that have these logs, and the block {@code end} in any case. */
+  /** Groups the logs by block and adds the headers. Always includes the block {@code end}. */
   List<BlockLogs> blocks(RpcNode node, List<ChainLog> logs, BlockHeader end) {
     TreeMap<Long, List<ChainLog>> byBlock = new TreeMap<>();
     for (ChainLog log : logs) {

@@ -50,14 +50,12 @@ final class BlockReader {
     return head == tip.number() ? new LookAhead.Idle(head) : next(node, head, tip);
   }
 
-  /**
-   * The usual case, with one request at most: the head is the child of the last delivered block.
-   */
+  /** Reads a head that directly follows the last delivered block, with at most one request. */
   LookAhead child(RpcNode node, BlockHeader head) {
     return new LookAhead.Next(head.number(), List.of(near.read(node, head)));
   }
 
-  /** The usual case on a fast chain. It delivers the head, and only those blocks that have logs. */
+  /** Reads several new blocks at once on a fast chain, returning the head and those with logs. */
   Optional<LookAhead> step(RpcNode node, BlockRef tip, BlockHeader head) {
     return logs.ofStep(node, tip, head, config.addressTexts())
         .map(found -> new LookAhead.Next(head.number(), ranges.blocks(node, found, head)));
@@ -72,7 +70,7 @@ final class BlockReader {
   }
 
   private static boolean isOurs(RpcNode node, List<BlockRef> window, long head) {
-    // The window has gaps after a catch-up, so compare its highest block at or below the head.
+    // The stored blocks can have gaps, so compare the highest one at or below the head.
     for (BlockRef ref : window.reversed()) {
       if (ref.number() <= head) {
         return hashAt(node, ref.number()).equals(Optional.of(ref.hash()));

@@ -33,15 +33,15 @@ public final class ChainFollower implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChainFollower.class);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
 
-  /** Health is DEGRADED once the follower is behind by this time, and by this many blocks. */
+  /** Health is DEGRADED when the lag exceeds both this duration and LAG_BLOCKS_UP_MAX. */
   private static final Duration LAG_UP_MAX = Duration.ofSeconds(16);
 
   private static final long LAG_BLOCKS_UP_MAX = 8;
 
-  /** A fast chain's window covers this time, even if that is more than the configured blocks. */
+  /** The least time for which block hashes are kept, so that fast chains keep more blocks. */
   private static final Duration WINDOW_MIN = Duration.ofSeconds(256);
 
-  /** How long {@link #wake} waits before its caller continues with the old head. */
+  /** How long {@link #wake} waits for new blocks to be delivered before it returns anyway. */
   private static final Duration WAKE_MAX = Duration.ofSeconds(3);
 
   private final RpcEndpoints rpc;
@@ -55,7 +55,7 @@ public final class ChainFollower implements AutoCloseable {
   private @Nullable Examined examined;
   private volatile boolean closed;
 
-  /** Blocks {@link #wake} from the first idle poll until the next normal poll has finished. */
+  /** {@link #wake} waits on this latch. Idle polling closes it, and a normal poll opens it. */
   private volatile CountDownLatch awake = new CountDownLatch(0);
 
   private volatile BlockPace pace = BlockPace.UNKNOWN;
@@ -105,7 +105,7 @@ public final class ChainFollower implements AutoCloseable {
         try {
           progressed = step(rpc.heads().recent(config.pollInterval().dividedBy(2)));
           pause = config.pollInterval();
-        } catch (RuntimeException | Error e) { // Nothing would restart this thread.
+        } catch (RuntimeException | Error e) { // Catch Errors too: nothing restarts this thread.
           trouble(e);
           pause = Collections.min(List.of(pause.multipliedBy(2), PAUSE_MAX));
         }
@@ -169,7 +169,7 @@ public final class ChainFollower implements AutoCloseable {
     return found instanceof LookAhead.Next || found instanceof LookAhead.Reorganised;
   }
 
-  /** Makes no request while the head is one that was already examined. */
+  /** Looks for new blocks. Sends no request if this head was already examined. */
   private LookAhead look(BlockHeader head) {
     String tip = window.isEmpty() ? "" : window.getLast().hash();
     Examined last = examined;

@@ -14,7 +14,7 @@ public interface CheckpointStore {
     void run(Connection tx) throws SQLException;
   }
 
-  /** The stored window in ascending height; empty before the first delivery. */
+  /** Returns the stored blocks in ascending order; empty before the first delivery. */
   List<BlockRef> window();
 
   /**

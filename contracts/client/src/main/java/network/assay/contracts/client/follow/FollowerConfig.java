@@ -29,12 +29,11 @@ public record FollowerConfig(
     String remedy) {
   private static final int ADDRESSES_MAX = 64;
 
-  /** The default advice. It spares the rest of the store, which holds signatures and payments. */
+  /** The default advice. It warns against deleting the store's signatures and payments. */
   private static final String REMEDY =
       "Look at the endpoints first. If the chain is right, forget the followed blocks and what was"
           + " made of them, and nothing else of the store: the rest of it cannot be had again";
 
-  /** Creates a configuration with the default remedy. */
   public FollowerConfig(
       String name,
       Set<Address> addresses,
@@ -79,7 +78,6 @@ public record FollowerConfig(
         name, addresses, startBlock, 128, 100_000, Duration.ofMillis(250), Duration.ofSeconds(15));
   }
 
-  /** Returns a copy with the given advice for a reorganisation deeper than the window. */
   public FollowerConfig withRemedy(String sentence) {
     return new FollowerConfig(
         name,

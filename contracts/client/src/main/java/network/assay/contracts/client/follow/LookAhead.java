@@ -7,7 +7,6 @@ sealed interface LookAhead {
   /** The height that the endpoint reported. */
   long head();
 
-  /** There are no new blocks. */
   record Idle(long head) implements LookAhead {}
 
   /** The endpoint's head is below the last delivered block, on the same branch. */

@@ -31,7 +31,7 @@ final class SecondLook {
   private static final Duration PAUSE = Duration.ofSeconds(15);
   private static final int PAUSE_BLOCKS = 50;
 
-  /** The most blocks with logs that await comparison. Beyond it, the oldest are dropped. */
+  /** The limit on blocks with logs that await comparison. The oldest are dropped beyond it. */
   private static final int WAITING_MAX = 50_000;
 
   /** A digest of the logs in a block range, which is short enough for an error message. */

@@ -85,7 +85,7 @@ final class Answers {
         logs(required(receipt, "logs")));
   }
 
-  /** Hexadecimal bytes, checked digit by digit and put in lower case. */
+  /** Validates a 0x-prefixed hex byte string, and returns it in lower case. */
   static String data(String text) {
     if (text.length() % 2 != 0 || text.length() < 2 || text.length() / 2 - 1 > DATA_BYTES_MAX) {
       throw new IllegalArgumentException(

@@ -32,12 +32,12 @@ public final class BlockSearch {
     return high;
   }
 
-  /** The height of the last block whose time is not after this one; -1 if there is none. */
+  /** Returns the number of the last block at or before the time, or -1 if there is none. */
   public static long lastUpTo(RpcEndpoints rpc, long timeS) {
     return lastUpTo(rpc).applyAsLong(timeS);
   }
 
-  /** Returns that search as a function of the time. Its calls share one head and a block cache. */
+  /** Returns a reusable {@link #lastUpTo(RpcEndpoints, long)} that caches the head and blocks. */
   public static LongUnaryOperator lastUpTo(RpcEndpoints rpc) {
     BlockHeader head = rpc.heads().poll();
     Map<Long, BlockHeader> known = new HashMap<>();
@@ -55,7 +55,7 @@ public final class BlockSearch {
         head.timestampS() <= timeS ? head.number() : firstFrom(head, at, timeS + 1).number() - 1;
   }
 
-  /** Bisects between {@code low}, a block before the time, and {@code first}, which is not. */
+  /** Finds the first block at or after the time, by binary search above block {@code low}. */
   private static BlockHeader between(
       long low, BlockHeader first, LongFunction<BlockHeader> at, long timeS) {
     BlockHeader high = first;

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 public record CallRequest(
     @Nullable String from, @Nullable String to, String data, BigInteger valueWei, long gasLimit) {
 
-  /** A read of a contract's view function. */
   public static CallRequest view(String to, String data) {
     return new CallRequest(null, to, data, BigInteger.ZERO, 0);
   }

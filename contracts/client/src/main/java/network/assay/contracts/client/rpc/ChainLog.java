@@ -26,12 +26,12 @@ public record ChainLog(
     topics = List.copyOf(topics);
   }
 
-  /** Whether this is one of these events, whichever contract emitted it. */
+  /** Whether this log has one of the event types, regardless of the emitting contract. */
   public boolean is(EventType<?>... events) {
     return Stream.of(events).anyMatch(event -> event.matches(topics));
   }
 
-  /** Empty if this is another event. */
+  /** Decodes this log as the given event type, or returns empty if it has another type. */
   public <E> Optional<E> decode(EventType<E> event) {
     return event.decode(topics, data);
   }

@@ -30,7 +30,7 @@ public final class LogChecks {
     return sorted;
   }
 
-  /** The failure for a block that a reorganisation replaced between two requests. */
+  /** Creates the exception for a block that a reorganisation replaced between two requests. */
   public static RpcException.Unavailable changed(RpcNode node, long number) {
     return new RpcException.Unavailable(
         node.name() + " changed block " + number + " while it was read", null);

@@ -70,7 +70,7 @@ public final class RawHeader {
         "eth_getBlockByNumber", List.of(RpcHex.ofQuantity(number), false), RawHeader::of);
   }
 
-  /** Why contracts could not read a RANDAO from headers like the latest one. */
+  /** Returns why contracts cannot read RANDAO from this chain's headers, or empty if they can. */
   public static Optional<String> randaoProblem(RpcNode node) {
     return node.call("eth_getBlockByNumber", List.of("latest", false), RawHeader::randaoProblemOf);
   }
@@ -85,7 +85,7 @@ public final class RawHeader {
         : Optional.empty();
   }
 
-  /** What contracts see as {@code block.number} at the head. On Arbitrum that is Ethereum's. */
+  /** Returns the latest {@code block.number} as contracts see it: on Arbitrum, the L1 number. */
   public static long contractBlockNumber(RpcNode node) {
     return node.call(
         "eth_getBlockByNumber", List.of("latest", false), RawHeader::contractBlockNumberOf);

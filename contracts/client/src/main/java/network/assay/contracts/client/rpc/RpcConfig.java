@@ -29,7 +29,6 @@ public record RpcConfig(
     Duration backoffMax,
     int answerBytesMax) {
 
-  /** The URL schemes of an endpoint. */
   public static final Set<String> SCHEMES = Set.of("http", "https", "ws", "wss");
 
   /** More endpoints would add no safety, and would make failing reads slower. */

@@ -96,7 +96,7 @@ public final class RpcEndpoints implements AutoCloseable {
           "no RPC endpoint answers: " + String.join("; ", errors), null);
     }
     if (endpoints.size() == 1) {
-      // A node on this machine is the operator's own, and needs no second opinion.
+      // Log at INFO for a local node: the operator runs it, so it needs no cross-check.
       boolean isOwn =
           String.valueOf(config.urls().getFirst().getHost())
               .matches("localhost|127(\\.\\d+){3}|\\[::1]");
@@ -125,9 +125,9 @@ public final class RpcEndpoints implements AutoCloseable {
   }
 
   /**
-   * Asks one endpoint, all calls of {@code ask} the same one, and fails over to the next: at most
-   * roundsMax rounds over the list with back-off between them. An error answer of the node (a
-   * revert, an invalid parameter) is not retried, except for a rate limit or an internal error.
+   * Runs {@code ask} on one endpoint, and fails over to the next endpoint if it fails. The list is
+   * tried up to roundsMax times, with backoff. An error response, such as a revert or an invalid
+   * parameter, is not retried unless it is a rate limit or an internal error.
    */
   public <T> T read(String what, Function<RpcNode, T> ask) {
     return failover.read(what, failover::byHealth, ask);
@@ -135,7 +135,7 @@ public final class RpcEndpoints implements AutoCloseable {
 
   /**
    * Like {@link #read}, for requests that include logs. It prefers the endpoint with the widest log
-   * range, and also fails over after an error answer.
+   * range, and also fails over after an error response.
    */
   public <T> T readWithLogs(String what, Function<RpcNode, T> ask) {
     return readWithLogs(what, _ -> true, ask);
@@ -168,27 +168,28 @@ public final class RpcEndpoints implements AutoCloseable {
     return read("code at " + account, node -> node.code(account.hex())).length() > 2;
   }
 
-  /** The newest block, shared by everything in this process. */
+  /** Returns the shared source of the chain's latest block. */
   public HeadSource heads() {
     return heads;
   }
 
-  /** Reads logs within the endpoints' range limits. */
+  /** Returns a log reader that respects the endpoints' limits on block ranges. */
   public LogReader logs() {
     return new LogReader(this, size() > 1);
   }
 
-  /** The logs of the newest blocks, read once for everything in this process. */
+  /** Returns the shared cache of the latest blocks' logs. */
   public RecentLogs recentLogs() {
     return recentLogs;
   }
 
   /**
-   * Caches a reading of contract state, so that a loop may ask for it at any rate. It is read again
-   * after one of the contracts has logged an event, and at the latest after {@link
+   * Caches the result of a contract read, so that callers may request it at any rate. It is read
+   * again after one of the contracts emits an event, and at the latest after {@link
    * HeadSource#stateAgeBlocks}.
    *
-   * @param contracts those whose events change the reading; never a busy one such as the token
+   * @param contracts the contracts whose events can change the result; avoid busy ones like the
+   *     token
    */
   public <T> Supplier<T> watch(Collection<Address> contracts, Supplier<T> reading) {
     return new WatchedState<>(this, contracts, reading);
@@ -226,7 +227,7 @@ public final class RpcEndpoints implements AutoCloseable {
         : new ComparedRead<>(failover, what, ask).run();
   }
 
-  /** Whether {@link #compareRead} would still ask about a block before this one. */
+  /** Whether an endpoint that {@link #compareRead} would use has not reached this block yet. */
   public boolean comparesBelow(long blockNumber) {
     return size() > 1
         && failover.byHealth().stream()
