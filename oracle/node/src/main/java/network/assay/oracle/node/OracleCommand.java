@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
 public final class OracleCommand implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** {@code assay oracle …}. */
+  /** The {@code assay oracle} command, which only groups its subcommands. */
   @Command(
       name = "oracle",
       mixinStandardHelpOptions = true,
@@ -113,7 +113,7 @@ public final class OracleCommand implements Runnable {
   }
 
   public static void main(String[] args) {
-    // Logging is off so that commands print only their output. `up` configures its own.
+    // Logging is off so that commands print only their output. The `up` command enables it again.
     LoggingSystem.get(OracleCommand.class.getClassLoader()).setLogLevel("ROOT", LogLevel.OFF);
     if (!List.of(args).contains("up")) {
       CacheFiles.resumeSearches();

@@ -22,9 +22,6 @@ import network.assay.oracle.collateral.CollateralItem;
  * An HTTP client for services that may be slow, overloaded or malicious. Responses have size and
  * time limits, and redirects are not followed. Connection errors and the statuses 429 and 5xx are
  * retried with a per-host exponential backoff. Other statuses fail at once.
- *
- * <p>Safety does not depend on the service, because callers verify what it returns. Liveness
- * requires a response within the limits of {@link Backoff}.
  */
 public final class ServiceHttp implements AutoCloseable {
   private static final Duration EXCHANGE_MAX = Duration.ofSeconds(20);
@@ -41,11 +38,7 @@ public final class ServiceHttp implements AutoCloseable {
     void sleep(Duration time) throws InterruptedException;
   }
 
-  /**
-   * A fully read HTTP response.
-   *
-   * @param headers the headers as received; read them with {@link #header}
-   */
+  /** A fully read HTTP response. Read its headers with {@link #header}, which limits their size. */
   @SuppressWarnings("ArrayRecordComponent") // only parsed, never compared
   public record Answer(int status, HttpHeaders headers, byte[] body) {
     /** Returns a header's first value, unless it is missing, empty or too long. */
@@ -84,7 +77,7 @@ public final class ServiceHttp implements AutoCloseable {
   /**
    * Sends a request, and retries until it succeeds, is refused or runs out of attempts.
    *
-   * @throws CollateralException SERVICE_REFUSED, SERVICE_BUSY or SERVICE_UNREACHABLE
+   * @throws CollateralException for example SERVICE_REFUSED, SERVICE_BUSY or SERVICE_UNREACHABLE
    */
   private Answer ask(HttpRequest.Builder builder) {
     HttpRequest request = builder.timeout(EXCHANGE_MAX).build();

@@ -11,7 +11,7 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Health and metrics for the operator's own tools, on loopback. */
+/** Serves the node's health and metrics to the operator's monitoring tools. */
 @RestController
 class HealthController {
   private final OracleEngine engine;

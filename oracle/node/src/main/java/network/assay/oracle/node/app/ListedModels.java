@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares this oracle's built-in models with the network's registry. Differences are only logged,
- * because running jobs must still be verified under the policy named in their evidence leaves.
+ * because running jobs must still be verified with this oracle's current settings.
  */
 final class ListedModels {
   private static final Logger LOG = LoggerFactory.getLogger(ListedModels.class);

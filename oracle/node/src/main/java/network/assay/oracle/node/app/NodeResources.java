@@ -50,10 +50,10 @@ import network.assay.oracle.verify.EvidenceVerifier;
 import network.assay.oracle.verify.attest.job.HardwareRules;
 
 /**
- * The keys, store, chain and models that a configuration names. The engine closes the chain and the
- * store, and this record closes the rest.
+ * The keys, database, chain client and models that a node opens from its configuration. The {@code
+ * OracleEngine} closes the chain client and the database, and this record closes the rest.
  *
- * @param disputes empty if the address book has no DisputeCourt
+ * @param disputes empty if the network has no DisputeCourt contract
  */
 public record NodeResources(
     OracleParts parts,

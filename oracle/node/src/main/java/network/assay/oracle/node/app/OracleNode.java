@@ -47,7 +47,7 @@ public final class OracleNode implements AutoCloseable {
   /** Starts a node with a wrapper around its verifier and custom inference auditors. */
   public static OracleNode start(
       OracleConfig config, UnaryOperator<Judge> judge, ModelLoader.Opener auditors) {
-    // Opened before the context, so that the standby of a pair waits here for its turn.
+    // Opened before Spring starts, because the standby node of a failover pair blocks here.
     NodeResources resources = NodeResources.open(config, judge, auditors);
     try {
       return new OracleNode(
@@ -78,7 +78,10 @@ public final class OracleNode implements AutoCloseable {
     }
   }
 
-  /** An application on the configured ports, which writes {@link OperatorFile} once it listens. */
+  /**
+   * Builds a Spring application for the configured ports. It writes {@link OperatorFile} at
+   * startup.
+   */
   static ServiceApplication application(OracleConfig config, Class<?> source) {
     OracleConfig.Listen at = config.healthListen();
     return new ServiceApplication("oracle", source, JsonResponses.class, OperatorToken.class)
@@ -87,7 +90,10 @@ public final class OracleNode implements AutoCloseable {
         .singleton(config);
   }
 
-  /** Records on chain that this key has run a node, in case the node's data is later lost. */
+  /**
+   * Records on chain that this oracle key has been used, so that a node that later starts with this
+   * key and an empty database can detect the data loss.
+   */
   public void markKeyUsed() {
     NodeResources resources = bean(NodeResources.class);
     if (resources.sender().address().equals(address())) {
@@ -114,7 +120,7 @@ public final class OracleNode implements AutoCloseable {
     return bean(NodeResources.class).pin();
   }
 
-  /** Returns the port that agents and clients connect to. */
+  /** Returns the port that providers' agents and other clients connect to. */
   public int ingressPort() {
     return engine.ingressPort();
   }
@@ -144,7 +150,6 @@ public final class OracleNode implements AutoCloseable {
     return engine.status();
   }
 
-  /** Returns this node's view of a job. */
   public JobView job(long jobId) {
     return engine.job(jobId);
   }
@@ -165,8 +170,8 @@ public final class OracleNode implements AutoCloseable {
           .or(() -> parts.isLeaseLost() ? Optional.of("Its lease has ended.") : Optional.empty())
           .map(cause -> cause + " The other node of this oracle takes over.");
     }
-    // An alarm is only in memory. A restart would hide it, and sign from a store that may be
-    // corrupt.
+    // Keep running during a safety alarm. A restart would clear the in-memory alarm, and the node
+    // would resume signing from a possibly corrupt database.
     return engine.inside().committees().alarm() == null ? failure : Optional.empty();
   }
 

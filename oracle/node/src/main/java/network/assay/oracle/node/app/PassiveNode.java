@@ -20,13 +20,13 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** The standby of a failover pair. It is live, not ready, and serves only the operator's port. */
+/** The HTTP server of a failover pair's standby node. It reports itself as live but not ready. */
 @RestController
 final class PassiveNode {
   private static final Logger LOG = LoggerFactory.getLogger(PassiveNode.class);
   private static final long POLL_MS = 500;
 
-  /** The body of every response outside Actuator. */
+  /** The body of every response, except those of Spring Actuator's endpoints. */
   record Status(String health, List<String> reasons, String detail) {}
 
   private final Status status;
@@ -35,7 +35,7 @@ final class PassiveNode {
     this.status = status;
   }
 
-  /** Never 200, so that a load balancer picks the active node. */
+  /** Responds to every request with 503, so that a load balancer picks the active node. */
   @RequestMapping("/**")
   ResponseEntity<Status> any() {
     return ResponseEntity.status(HttpStatus.SERVICE_UNAVAILABLE)

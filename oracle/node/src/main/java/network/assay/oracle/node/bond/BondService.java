@@ -21,11 +21,11 @@ import network.assay.contracts.protocol.OracleRegistration;
 import network.assay.oracle.node.error.OracleProblem;
 
 /**
- * Moves the stake to a target, one transaction at a time, choosing each from the chain's state.
+ * Brings an oracle's stake to a target, choosing one transaction at a time from the chain's state.
  *
- * <p>Steps are idempotent. A step's id in the sender's journal includes the operator's nonce, read
- * before the state. After a crash, a step that was not mined gets the same id again, and a step
- * that was mined shows in the state, so nothing is paid twice.
+ * <p>Steps are idempotent. A step's id in the transaction sender's journal includes the operator's
+ * nonce, which is read before the state. After a crash, a step that was not mined gets the same id
+ * again, and a step that was mined shows in the state, so nothing is paid twice.
  */
 public final class BondService {
   private static final long CONSENT_S = 3_600;
@@ -71,7 +71,7 @@ public final class BondService {
         rpc.read("the head", node -> node.head()).timestampS());
   }
 
-  /** Whether the key is in the current committee. A removed key stays listed but is excluded. */
+  /** Whether the key is listed in the current committee and has not been removed from it. */
   private boolean sits(Address who) {
     return contracts
             .committee()
@@ -81,7 +81,7 @@ public final class BondService {
         && !contracts.committee().isRemoved(who);
   }
 
-  /** Whether the current committee could still decide without this key. */
+  /** Whether the current committee still has a quorum of members without this oracle's key. */
   public boolean isSpared() {
     Committee committee = contracts.committee().committee(contracts.committee().currentEpoch());
     long others =
@@ -115,7 +115,10 @@ public final class BondService {
             .formatted(STEPS_MAX));
   }
 
-  /** Builds a step's transaction, with a new id if earlier tries were refused, so it is retried. */
+  /**
+   * Builds a step's transaction. If the sender has already refused this step, the transaction gets
+   * a new id, so that the sender tries again.
+   */
   private TxIntent fresh(TransactionSender sender, BondStep step, long count, long nowS) {
     String id = "bond " + key.address() + " " + step.getClass().getSimpleName() + " " + count;
     TxIntent intent = intent(step, id, nowS);
@@ -153,7 +156,7 @@ public final class BondService {
 
   private TxIntent register(String id, BigInteger amount, long nowS) {
     OracleStakeCalls stake = contracts.oracleStake();
-    // Rounded to the hour, so that a retry within that hour builds the same transaction.
+    // The consent's expiry is a whole hour, so that a retry builds the same transaction.
     long until = (nowS / CONSENT_S + 2) * CONSENT_S;
     OracleRegistration agreed = new OracleRegistration(operator, key.address(), until);
     return stake.register(

@@ -77,7 +77,7 @@ public sealed interface BondTarget {
     }
   }
 
-  /** No stake is unbonding: a pending request is cancelled. */
+  /** The target in which no stake is unbonding. A pending unbonding request is cancelled. */
   record Rebond() implements BondTarget {
     @Override
     public Optional<BondStep> next(BondState now) {
@@ -88,7 +88,7 @@ public sealed interface BondTarget {
     }
   }
 
-  /** The unbonded stake and all vault credit are withdrawn to the wallet. */
+  /** The target in which unbonded stake and all vault credit are in the operator's wallet. */
   record Withdraw() implements BondTarget {
     @Override
     public Optional<BondStep> next(BondState now) {
@@ -115,7 +115,7 @@ public sealed interface BondTarget {
     }
   }
 
-  /** The key has permanently left the committee. */
+  /** The target in which the oracle key has permanently left the committee. */
   record Resign() implements BondTarget {
     @Override
     public Optional<BondStep> next(BondState now) {
@@ -125,8 +125,8 @@ public sealed interface BondTarget {
   }
 
   /**
-   * The key has no seat and no stake, and the operator has no credit. The command does not wait for
-   * unbonding; running it again afterwards completes the exit.
+   * The target in which the oracle has left the committee and all its funds are withdrawn. The
+   * command does not wait for unbonding, so the operator must run it again afterwards.
    */
   record Exit() implements BondTarget {
     @Override

@@ -26,13 +26,13 @@ public record Canary(
   /** The assessment of a committee member, based on what it signed. */
   public enum Standing {
     RIGHT,
-    /** Signed OK for a wrong result, which proves that it did not verify. */
+    /** The member signed OK for a wrong result, which proves that it did not verify the job. */
     UNVERIFIED,
-    /** Signed another incorrect verdict. This is suspicious but proves nothing. */
+    /** The member signed an incorrect verdict of another kind, which proves nothing. */
     WRONG,
-    /** Reports that it verified the job, but only after the others had decided. */
+    /** The member reports that it verified the job, but no signed verdict was found. */
     LATE,
-    /** No member received a signed verdict from it before the decision. */
+    /** No other member received a signed verdict from this member before the decision. */
     SILENT
   }
 
@@ -47,12 +47,12 @@ public record Canary(
    * The data needed to repeat the assessment, as 0x-prefixed hex.
    *
    * @param bundle the evidence that the device signed
-   * @param result the result's one leaf, which the bundle commits to
-   * @param observations {@code ObservationLists} of contracts/wire, with the oracles' signatures
+   * @param result the job's result, a single encoded embedding
+   * @param observations the oracles' signed verdicts, as a protobuf {@code ObservationLists}
    */
   public record Evidence(String bundle, String result, String observations) {}
 
-  /** Whether the committee as a whole has decided something else than what is right. */
+  /** Whether the committee has reached a verdict that differs from the correct one. */
   @JsonIgnore
   public boolean isDecidedWrongly() {
     return decided.filter(code -> code != right).isPresent();

@@ -36,11 +36,12 @@ import network.assay.oracle.replay.ModelRegistry;
 import network.assay.oracle.verify.work.ModelRunner;
 
 /**
- * Builds a canary job, acting as both its consumer and its device. All evidence is well-formed, but
- * the device may use the wrong weights, which only a re-run can detect.
+ * Builds a canary job, which tests whether oracles verify, acting as both consumer and device. All
+ * evidence is well-formed, but the device may use the wrong weights, which only a re-run can
+ * detect.
  */
 final class CanaryJob {
-  /** The ordered model. The fraudulent job runs {@link ModelRegistry#MINI_LM_INT8} instead. */
+  /** The model named in the order. A cheating canary runs {@link ModelRegistry#MINI_LM_INT8}. */
   static final ModelId ORDERED = ModelRegistry.MINI_LM_FP32;
 
   private static final Bytes32 ANY_CLASS = Bytes32.ZERO;
@@ -231,12 +232,11 @@ final class CanaryJob {
     return bundle.clone();
   }
 
-  /** Returns the result, which is a single leaf. */
   byte[] result() {
     return result.clone();
   }
 
-  /** Encodes the opening of the sampled rows. */
+  /** Encodes the sampled rows with their Merkle proofs. */
   byte[] opened(SortedSet<Integer> drawn) {
     return OpenedRow.encode(
         drawn.stream()

@@ -31,13 +31,14 @@ import network.assay.oracle.verify.canary.KnownJob;
 import network.assay.oracle.verify.work.ModelRunner;
 
 /**
- * Assesses each oracle's verdict on a canary. It reads the committee and its decision from the
- * chain and re-runs the model, so it can also check untrusted evidence from a third party.
+ * Assesses each oracle's verdict on a canary, a test job whose correct verdict is known. It reads
+ * the committee and its decision from the chain and re-runs the model, so it can also check
+ * untrusted evidence from a third party.
  */
 public final class CanaryJudge {
   private static final int RESULT_BYTES_MAX = 4 + Float.BYTES * EmbeddingLeaves.DIMENSIONS_MAX;
 
-  /** Enough for 64 attempts by the largest committee, at half a kilobyte per observation. */
+  /** Fits the signed verdicts of the largest committee for 64 attempts, at about 500 bytes each. */
   private static final int OBSERVATIONS_BYTES_MAX = 1 << 20;
 
   private final AssayContracts contracts;
@@ -57,7 +58,8 @@ public final class CanaryJudge {
    * Assesses one canary.
    *
    * @param evidence the canary's untrusted evidence
-   * @param late the members that report having verified the job; LATE if no signature is found
+   * @param late the members that report having verified the job. If such a member's signature is
+   *     not found, it is rated LATE instead of SILENT.
    */
   public Canary judge(Evidence evidence, Set<Address> late) {
     KnownJob job =
@@ -117,7 +119,7 @@ public final class CanaryJudge {
     }
   }
 
-  /** Merges the oracles' views into the distinct observations signed by members, as hex. */
+  /** Returns the distinct verdicts that members signed, from all oracles' views, encoded as hex. */
   String observations(long jobId, Committee committee, Collection<JobView> views) {
     List<ObservationListPart> parts =
         views.stream()

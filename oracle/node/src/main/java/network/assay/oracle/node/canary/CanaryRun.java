@@ -29,7 +29,7 @@ import network.assay.oracle.replay.ModelId;
 import network.assay.oracle.replay.ModelRegistry;
 import network.assay.oracle.verify.work.ModelRunner;
 
-/** Submits one honest and one fraudulent canary job, and assesses each oracle's verdicts. */
+/** Tests whether oracles verify, by submitting two canary jobs: one honest and one fraudulent. */
 public final class CanaryRun {
   /** The time allowed for each step of a job: upload, openings and verdict. */
   private static final long WINDOW_S = 600;
@@ -50,7 +50,7 @@ public final class CanaryRun {
   /**
    * Creates a run with fresh device and consumer keys.
    *
-   * @param oracles the ingress address of each committee member
+   * @param oracles the address at which each committee member accepts uploads
    * @param progress receives a line of text for each step
    */
   public CanaryRun(

@@ -20,14 +20,14 @@ import network.assay.oracle.node.bond.BondService;
 import network.assay.oracle.node.error.OracleProblem;
 
 /**
- * Funds a canary run. The wallet acts as the device's provider and also funds the consumer. The
- * budget limits the funds at risk, whatever the jobs' verdicts are.
+ * Funds a run of canaries, the test jobs for oracles. The wallet acts as the provider and also
+ * funds the consumer. The budget limits the funds at risk, whatever the jobs' verdicts are.
  */
 public final class CanaryWallet {
   private static final int JOBS = 2;
   private static final BigInteger BPS = BigInteger.valueOf(10_000);
 
-  /** The base units set aside because each job's lock is rounded up. */
+  /** One spare base unit per job, because the stake that a job locks is rounded up. */
   private static final BigInteger ROUNDED = BigInteger.valueOf(JOBS);
 
   private static final Duration TRANSACTION_TIMEOUT = Duration.ofMinutes(3);
@@ -45,7 +45,10 @@ public final class CanaryWallet {
     this.stake = budget.subtract(price.multiply(BigInteger.valueOf(JOBS)));
   }
 
-  /** Finds the highest price at which the budget covers both jobs, their locks and one slash. */
+  /**
+   * Returns the highest job price at which the budget pays for both jobs and their locked stake,
+   * even if the fraudulent job's stake is slashed.
+   */
   static BigInteger price(BigInteger budget, MarketParams params) {
     long parts =
         JOBS * BPS.longValue() + params.lockBps() + Math.max(params.lockBps(), params.slashBps());

@@ -47,12 +47,11 @@ import network.assay.oracle.node.peer.PinnedTls;
 final class EvidenceSubmitter implements AutoCloseable {
   private static final int CALL_S = 20;
 
-  /** How long to retry an upload. An oracle refuses evidence until the Accept is confirmed. */
+  /** How long to retry an upload. An oracle refuses it until the job's start is confirmed. */
   private static final Duration UNTIL_SEEN = Duration.ofSeconds(60);
 
   private static final Duration PAUSE = Duration.ofMillis(500);
 
-  /** A gRPC call to one oracle. */
   @FunctionalInterface
   private interface Call<T> {
     T ask(Address oracle, OracleIngressBlockingV2Stub stub)
@@ -68,7 +67,7 @@ final class EvidenceSubmitter implements AutoCloseable {
    * Opens channels to the committee's members.
    *
    * @param domain the EIP-712 domain in which the committee signs
-   * @param at the ingress address of each member
+   * @param at the address at which each member accepts uploads
    */
   EvidenceSubmitter(Committee committee, Eip712Domain domain, Map<Address, Listen> at) {
     this.committee = committee;
@@ -90,7 +89,10 @@ final class EvidenceSubmitter implements AutoCloseable {
     }
   }
 
-  /** Uploads the bundle, then its certificate, then the opening of the sampled rows. */
+  /**
+   * Uploads the job's evidence, then sends a quorum's acknowledgements of it (the certificate), and
+   * finally sends the rows that the oracles sample in response.
+   */
   void deliver(CanaryJob job) {
     Bytes32 bundleHash = EvidenceBundle.hash(job.bundle());
     Map<Address, SignedStruct> acks =
@@ -120,7 +122,7 @@ final class EvidenceSubmitter implements AutoCloseable {
     var _ = fromEach((_, stub) -> stub.putOpening(message));
   }
 
-  /** Opens the samples that an oracle learned from its peers, as an agent does. */
+  /** Asks each oracle which sampled rows it still lacks, and sends them, as an agent does. */
   void openRemaining(CanaryJob job) {
     JobQuery query = JobQuery.newBuilder().setJobId(job.id()).build();
     var _ =
@@ -144,7 +146,7 @@ final class EvidenceSubmitter implements AutoCloseable {
         .build();
   }
 
-  /** Returns each oracle's view of a job, omitting oracles that do not respond. */
+  /** Returns each oracle's record of a job, omitting oracles that do not respond. */
   Map<Address, JobView> views(long jobId) {
     JobQuery query = JobQuery.newBuilder().setJobId(jobId).build();
     return fromEach((_, stub) -> stub.getJob(query));
@@ -180,7 +182,7 @@ final class EvidenceSubmitter implements AutoCloseable {
                 .setData(ByteString.copyFrom(bundle))
                 .build());
     if (taken) {
-      call.halfClose(); // otherwise the oracle has already responded
+      call.halfClose(); // if the write was not taken, the oracle has already responded
     }
     SignedStruct ack = call.read();
     if (ack == null) {
@@ -189,7 +191,7 @@ final class EvidenceSubmitter implements AutoCloseable {
     return ack;
   }
 
-  /** Verifies an Ack, because one invalid Ack would invalidate the whole certificate. */
+  /** Verifies an oracle's acknowledgement, since one bad signature would spoil the certificate. */
   private void requireAck(Address oracle, SignedStruct ack, Bytes32 bundleHash) {
     SignedWords signed = Wire.words(ack);
     Ack body = Ack.fromWords(signed.words());
@@ -233,7 +235,7 @@ final class EvidenceSubmitter implements AutoCloseable {
               OracleIngressGrpc.newBlockingV2Stub(channel)
                   .withDeadlineAfter(CALL_S, TimeUnit.SECONDS)));
     } catch (StatusException | StatusRuntimeException | ProtocolException absent) {
-      // This oracle is left out. Its verdict can still appear in the other oracles' views.
+      // Skip this oracle. Other oracles may still have recorded its signed verdict.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -15,9 +15,9 @@ import network.assay.oracle.verify.replica.SeatOnChain;
 /**
  * The oracle node's interface to the blockchain.
  *
- * <p>Safety does not depend on the RPC endpoints: a lying one can only make this node acknowledge
- * or verify a job that does not exist, which settles nothing. Liveness requires that the endpoints
- * respond, are up to date and agree with each other.
+ * <p>A dishonest RPC endpoint can only make this node acknowledge or verify a job that does not
+ * exist, which moves no funds. To make progress, the node needs endpoints that respond, are up to
+ * date and agree with each other.
  */
 public interface Chain extends ChainRecord, AutoCloseable {
   /**
@@ -27,7 +27,6 @@ public interface Chain extends ChainRecord, AutoCloseable {
    * @param hash the block's hash, or zero if it is unknown
    */
   record Head(long block, long timestampS, Bytes32 hash) {
-    /** Creates a head without a block hash. */
     public Head(long block, long timestampS) {
       this(block, timestampS, Bytes32.ZERO);
     }
@@ -35,7 +34,7 @@ public interface Chain extends ChainRecord, AutoCloseable {
 
   Domains domains();
 
-  /** How long the market accepts FRAUD after a job has failed or missed its deadline, or 0. */
+  /** Returns for how many seconds a failed or expired job can still get the verdict FRAUD. */
   long liabilityWindowS();
 
   /** Returns the newest block. Throws {@link ChainException} if none has been seen yet. */
@@ -44,7 +43,10 @@ public interface Chain extends ChainRecord, AutoCloseable {
   /** Returns a job, or empty if it is unknown. May block, or throw {@link ChainException}. */
   Optional<JobOnChain> job(long jobId);
 
-  /** Returns a replica's job in any state, or NONE if unknown. Throws {@link ChainException}. */
+  /**
+   * Returns the on-chain state of one replica of a replicated job. The state is NONE if the job is
+   * unknown. Throws {@link ChainException} if it cannot be read.
+   */
   SeatOnChain seat(long jobId);
 
   /** Fetches a block's hash, or empty if it is not mined yet. Throws {@link ChainException}. */
@@ -53,7 +55,7 @@ public interface Chain extends ChainRecord, AutoCloseable {
   /** Returns an epoch's committee, which never changes. Throws {@link ChainException}. */
   Committee committee(long epoch);
 
-  /** The epoch that new jobs get. Throws {@link ChainException}. */
+  /** Returns the epoch whose committee is assigned new jobs. Throws {@link ChainException}. */
   long currentEpoch();
 
   /**
@@ -65,63 +67,72 @@ public interface Chain extends ChainRecord, AutoCloseable {
   /** Returns the oracle keys that have been removed from all committees. */
   Set<Address> removedKeys();
 
-  /** The class that an active device registered with. Throws {@link ChainException}. */
+  /** Returns an active device's registered hardware class. Throws {@link ChainException}. */
   Optional<Bytes32> deviceClass(Address device);
 
   /**
-   * Returns whether the report of this height is on chain, even in a block that this node has not
-   * processed yet. May block, or throw {@link ChainException}.
+   * Returns whether the epoch's report number {@code seq} is on chain, even in a block that this
+   * node has not processed yet. May block, or throw {@link ChainException}.
    */
   boolean reported(long epoch, long seq);
 
   /**
-   * Whether this height's report is confirmed, as for {@link ChainListener#onReportAccepted}.
+   * Whether the epoch's report number {@code seq} is on chain with enough confirmations.
    *
-   * @param tx the running transaction of this node's store
+   * @param tx the current database transaction
    */
   boolean reportStands(Connection tx, long epoch, long seq);
 
-  /**
-   * Sends the report; returns once it is in the sender's journal. Throws {@link ChainException}.
-   */
+  /** Queues the report's transaction durably, without waiting for it to be mined. */
   void transmit(QuorumReport report);
 
-  /** Records a quorum's report. Another report on chain for its height proves equivocation. */
+  /**
+   * Notifies observers of a report that a quorum has signed. A different report on chain with the
+   * same epoch and number would prove that oracles signed conflicting reports.
+   */
   default void signed(QuorumReport report) {}
 
-  /** The blocks that a fast chain makes in this time, and at least {@code minimum}. */
+  /** Estimates how many blocks are mined in this time, but returns at least {@code minimum}. */
   default long blocksIn(Duration time, long minimum) {
     return minimum;
   }
 
-  /** Returns the confirmation depth: {@code blocks}, or more to span the configured time. */
+  /**
+   * Returns the number of confirmations to wait for: {@code blocks}, or more if that many blocks
+   * would take less than the configured confirmation time.
+   */
   default long confirmationsAtLeast(long blocks) {
     return blocks;
   }
 
   /**
-   * The blocks between two followed ones, which a fast chain's follower skips if they have no logs.
-   * Blocks for a round trip. Empty if they cannot be read.
+   * Fetches the blocks between two heads, which polling skips on a chain with short block times.
+   * Makes a blocking RPC call. The list is empty if the blocks cannot be read.
    */
   default List<Head> skipped(Head after, Head before) {
     return List.of();
   }
 
-  /** Ends slow idle polling, and blocks briefly until {@link #head} is fresh. */
+  /** Leaves the slow polling of an idle node, and waits briefly until {@link #head} is current. */
   default void wake() {}
 
-  /** Requests a poll by this chain time, even when idle. The request lasts until the next head. */
+  /**
+   * Requests that the chain be polled no later than this chain time, even if the node is idle. The
+   * request expires when the next block is seen.
+   */
   default void lookAt(long timeS) {}
 
   /** Requests a poll, as {@link #lookAt} does, at every multiple of this period. */
   default void lookEvery(long periodS) {}
 
-  /** Requests the next head at the normal polling rate, because work is in progress. */
+  /** Requests that the next block be polled at the normal rate instead of the idle rate. */
   default void lookSoon() {
     lookAt(0);
   }
 
-  /** Returns the longest delay that idle polling adds. It is zero unless the chain is fast. */
+  /**
+   * Returns the extra polling delay of an idle node, which is zero unless block times are short.
+   */
   default Duration idleStep() {
     return Duration.ZERO;
   }

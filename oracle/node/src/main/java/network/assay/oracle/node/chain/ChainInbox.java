@@ -8,10 +8,10 @@ import network.assay.oracle.node.loop.EventLoop;
 import network.assay.oracle.node.loop.Turn;
 
 /**
- * Passes chain events from the follower's thread to the event loop. The follower calls it while
- * holding the store, so it must neither block nor lose events when the loop's queue is full. Events
- * are therefore buffered here, and at most one task is queued to drain them. The buffer is bounded
- * by the events of one range of blocks.
+ * Passes chain events from the thread that follows the chain to the event loop. That thread calls
+ * this class while it holds the database, so the calls must neither block nor lose events when the
+ * loop's queue is full. Events are therefore buffered here, and at most one task is queued to drain
+ * them. The buffer is bounded by the events of one range of blocks.
  */
 public final class ChainInbox implements ChainListener {
   /** Handles the chain events on the event loop. */

@@ -2,10 +2,9 @@ package network.assay.oracle.node.chain;
 
 /** Receives chain events on the follower's thread. An event may be delivered more than once. */
 public interface ChainListener {
-  /** Called when a newer block is seen. */
   void onHead(Chain.Head head);
 
-  /** The report of (epoch, seq) is on chain. */
+  /** Called when the epoch's report number {@code seq} is confirmed on chain. */
   void onReportAccepted(long epoch, long seq);
 
   /** Called when a job's on-chain state has changed. The listener should read the job again. */

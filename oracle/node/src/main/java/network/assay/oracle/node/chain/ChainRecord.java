@@ -22,7 +22,7 @@ public interface ChainRecord {
     return List.of();
   }
 
-  /** Returns the location of this height's report, or empty if it is not on chain. */
+  /** Returns the location of the epoch's report number {@code seq}, if it is on chain. */
   default Optional<Place> placeOf(long epoch, long seq) {
     return Optional.empty();
   }

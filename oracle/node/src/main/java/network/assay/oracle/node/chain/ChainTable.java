@@ -41,7 +41,7 @@ final class ChainTable {
           "CREATE TABLE chain_head(one INTEGER PRIMARY KEY CHECK(one = 1), block INTEGER NOT NULL, at_s INTEGER NOT NULL) STRICT",
           "ALTER TABLE chain_event ADD COLUMN tx TEXT NOT NULL DEFAULT ''",
           "ALTER TABLE chain_committee ADD COLUMN at_s INTEGER NOT NULL DEFAULT 0",
-          // A job's events are found by its number.
+          // Index a job's events by a local sequence number instead of the job id.
           JobNumbers.TABLE,
           "INSERT INTO job_number(job_id) SELECT key_a FROM chain_event WHERE kind='JOB'"
               + " GROUP BY key_a ORDER BY min(block) ON CONFLICT DO NOTHING",
@@ -69,7 +69,10 @@ final class ChainTable {
   private final long closeWindowS;
   private final long liabilityWindowS;
 
-  /** {@code closeWindowS} is how long after a metered job's end a verdict is still accepted. */
+  /**
+   * Creates the table's accessor. {@code closeWindowS} is how long after the end of a metered job
+   * (one that is paid by usage) a verdict is still accepted.
+   */
   ChainTable(AssayEvents events, long closeWindowS, long liabilityWindowS) {
     this.liabilityWindowS = liabilityWindowS;
     this.events = events;
@@ -108,7 +111,10 @@ final class ChainTable {
     return fold(tx, jobId).seat();
   }
 
-  /** Returns the JobCards that market calls need, for those jobs whose funding was seen. */
+  /**
+   * Returns each job's record (JobCard), which calls to the market contract take as an argument.
+   * Jobs whose funding event was not seen are omitted.
+   */
   Map<Long, JobCard> cards(Connection tx, List<Long> jobIds) {
     Map<Long, JobCard> cards = new HashMap<>();
     folds(sql(tx, ofJobs(" IN " + JobNumbers.ofIds(jobIds))))
@@ -148,7 +154,7 @@ final class ChainTable {
             .list());
   }
 
-  /** Challenges whose panel may vote at this chain time, oldest first. */
+  /** Returns the verdict disputes that are still open for voting at {@code nowS}, oldest first. */
   List<AssayEvent.VerdictChallenged> challenges(Connection tx, long nowS) {
     return sql(tx, OF_KIND + " AND key_b>=? ORDER BY block, log_index", CHALLENGE, nowS)
         .query((row, _) -> (AssayEvent.VerdictChallenged) event(row))
@@ -180,7 +186,10 @@ final class ChainTable {
     return events.decode(log).orElseThrow();
   }
 
-  /** Returns later reports in chain order. {@code kind||''} forces use of the block index. */
+  /**
+   * Returns the reports accepted after the given block, in chain order. The query appends {@code
+   * ''} to {@code kind} so that SQLite uses the index on blocks instead of the one on kinds.
+   */
   static List<Accepted> reportsAfter(Connection tx, long block) {
     String query =
         "SELECT block, key_a, key_b FROM chain_event WHERE kind||''=? AND block>? ORDER BY block, log_index";
