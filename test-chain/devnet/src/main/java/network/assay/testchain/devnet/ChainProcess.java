@@ -80,7 +80,10 @@ final class ChainProcess implements AutoCloseable {
         "the chain gave no block " + block + " within " + limit.toSeconds() + " s; see " + log);
   }
 
-  /** Returns the log's first ERROR line, or else its first line, which names a bad option. */
+  /**
+   * Returns the log's first ERROR line. Without one, returns its first line, where a node reports
+   * an invalid option.
+   */
   private String firstError() {
     try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
       List<String> start = lines.limit(1_000).filter(line -> !line.isBlank()).toList();
@@ -134,7 +137,6 @@ final class ChainProcess implements AutoCloseable {
     }
   }
 
-  /** Sends SIGKILL, and waits for the process to end. */
   void kill() {
     var _ = process.destroyForcibly().onExit().join();
   }

@@ -89,7 +89,7 @@ public final class ChainStory {
         JobLine job = job(e.jobId());
         job.verdict = e.code();
         job.paid = e.paid();
-        // A FRAUD verdict on a job that was already refunded moves no money.
+        // Take the maximum, because a job may already have been refunded before a FRAUD verdict.
         job.refunded = job.refunded.max(job.amount.subtract(e.paid()));
         job.reports++;
       }
@@ -104,7 +104,7 @@ public final class ChainStory {
     }
   }
 
-  /** Looks up a job. It is missing only if the address book's deployment block is too late. */
+  /** Returns a job seen in an earlier log. Throws if reading began after the job was opened. */
   private JobLine job(long jobId) {
     return Objects.requireNonNull(jobs.get(jobId), "a job without JobFunded or JobOpened");
   }

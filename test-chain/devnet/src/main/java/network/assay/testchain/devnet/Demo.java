@@ -92,7 +92,7 @@ public final class Demo {
   private DemoReport run(CompletableFuture<Optional<LocalModel>> model) {
     try (ConsumerClient consumer = devnet.consumerClient();
         TelemetryDemo stations = TelemetryDemo.start(devnet)) {
-      // A quote reserves a provider's capacity for a minute, so every quote is used.
+      // Keep these quotes for the orders: an unused quote would block a provider for a minute.
       ConsumerClient.Quote premium = awaitQuote(consumer, PREMIUM);
       ConsumerClient.Quote plain = awaitQuote(consumer, PLAIN);
       progress.detail("The providers' offers are listed.");
@@ -146,7 +146,9 @@ public final class Demo {
         .onClass(Keccak.hashUtf8(deviceClass));
   }
 
-  /** The Declaration of Independence of the United States, 1776: in the public domain. */
+  /**
+   * Returns the demo's input: the US Declaration of Independence, which is in the public domain.
+   */
   static byte[] text() {
     try (InputStream in =
         Objects.requireNonNull(Demo.class.getResourceAsStream("declaration.txt"))) {

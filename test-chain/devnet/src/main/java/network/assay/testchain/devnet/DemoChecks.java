@@ -51,8 +51,9 @@ final class DemoChecks {
   }
 
   /**
-   * Checks that the silent provider was replaced. If another device was free, that happened before
-   * payment. Otherwise the first attempt expired on chain, and its refund paid for the second.
+   * Checks that the job of the provider that never responds moved to the honest provider. If a
+   * device was free, the job moved before payment. Otherwise the first attempt expired on chain,
+   * and its refund paid for the second attempt.
    */
   private void silent(
       Optional<ChainStory.JobLine> first,

@@ -48,7 +48,6 @@ public record DemoReport(
       String providerName,
       String story) {}
 
-  /** One executed slash, with the values of the contract's event. */
   public record SlashRow(
       String jobId,
       String provider,
@@ -74,9 +73,9 @@ public record DemoReport(
       String receipt) {}
 
   /**
-   * One device in a reported hour, and the rewards that its owner claimed.
+   * One telemetry device's result for an hour, and the rewards that its owner claimed.
    *
-   * @param quality unflagged readings for each thousand required
+   * @param quality the score out of 1,000: the share of required readings that passed the checks
    */
   public record DeviceRow(
       String name, String device, long hour, int quality, List<String> deductions, String reward) {}
@@ -85,7 +84,6 @@ public record DemoReport(
     return JSON.writeValueAsString(this);
   }
 
-  /** Prints the report as text tables. */
   public void print(PrintWriter out, boolean verbose) {
     if (!chats.isEmpty()) {
       out.println();

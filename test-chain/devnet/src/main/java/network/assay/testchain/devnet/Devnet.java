@@ -48,7 +48,8 @@ public final class Devnet implements AutoCloseable {
   static final BigInteger PROVIDER_DOLLARS = BigInteger.valueOf(200_000_000);
 
   /**
-   * The name of a second funded wallet, whose open sessions do not disturb the first one's sums.
+   * The key name of a second consumer wallet, which buys inference. It is separate so that its
+   * sessions do not change the balances that are checked for the first wallet.
    */
   static final String TOKEN_BUYER = "token-buyer";
 
@@ -122,13 +123,11 @@ public final class Devnet implements AutoCloseable {
         oracleCount);
   }
 
-  /** Prepares a network on Anvil with the given market parameters. */
   public static Devnet prepare(
       Path folder, List<ProviderSetup> providers, Progress progress, MarketParams market) {
     return prepare(folder, providers, progress, market, CourtParams.development());
   }
 
-  /** Prepares a network on Anvil with the given market and court parameters. */
   public static Devnet prepare(
       Path folder,
       List<ProviderSetup> providers,
@@ -138,7 +137,7 @@ public final class Devnet implements AutoCloseable {
     return prepare(TestChain.Kind.ANVIL, folder, providers, progress, market, court);
   }
 
-  /** Prepares a network on a chain that {@code start} starts from a folder and the funder. */
+  /** Prepares a network. {@code start} starts the chain, given its folder and the funder. */
   public static Devnet prepare(
       BiFunction<Path, Address, TestChain> start,
       Path folder,
@@ -154,7 +153,6 @@ public final class Devnet implements AutoCloseable {
         DevnetFiles.ORACLES);
   }
 
-  /** Prepares a network on any kind of chain, with the given market and court parameters. */
   public static Devnet prepare(
       TestChain.Kind kind,
       Path folder,
@@ -200,10 +198,11 @@ public final class Devnet implements AutoCloseable {
   }
 
   /**
-   * Prepares a network on contracts that already exist.
+   * Prepares a network on contracts that are already deployed.
    *
-   * @param start starts the chain that has them, given its folder and the funder
-   * @param folder holds their address book and the keys of the governing funder and the oracles
+   * @param start starts the chain with those contracts, given the chain's folder and the funder
+   * @param folder contains the contracts' address book, the oracles' keys, and the key of the
+   *     funder, which must also govern the contracts
    */
   public static Devnet adopt(
       BiFunction<Path, Address, TestChain> start,
@@ -230,7 +229,7 @@ public final class Devnet implements AutoCloseable {
   /**
    * Starts a network with shortened telemetry hours and reward weeks.
    *
-   * @param openingWindowS overrides the opening window, for scenarios with a withheld opening
+   * @param openingWindowS overrides the time that a provider has to reveal its sampled work
    */
   public static Devnet start(
       TestChain.Kind kind,
@@ -244,7 +243,7 @@ public final class Devnet implements AutoCloseable {
     return started(devnet);
   }
 
-  /** Prepares a network with a changed deployment plan. */
+  /** Prepares a network. {@code adjust} modifies the deployment plan before it is deployed. */
   public static Devnet prepare(
       TestChain.Kind kind,
       Path folder,
@@ -264,7 +263,7 @@ public final class Devnet implements AutoCloseable {
     Devnet devnet =
         new Devnet(
             folder, providers, progress, market, CourtParams.development(), DevnetFiles.ORACLES);
-    // The demo loads a model meanwhile, which can delay an honest device.
+    // Allow more time to accept a job: loading the demo's model can delay an honest device.
     devnet.files.acceptWindowS = 20;
     return devnet.prepared(
         (data, funder) -> TestChain.start(kind, data, funder), () -> devnet.deploy(adjust));
@@ -337,7 +336,7 @@ public final class Devnet implements AutoCloseable {
     progress.say("Deployed the contracts, with a committee of " + oracleCount() + " oracles.");
   }
 
-  /** Takes the contracts from the folder's address book, which an upgrade may have replaced. */
+  /** Reloads the contracts' addresses from the address book, for example after an upgrade. */
   public void readAddressBook() {
     try {
       contracts =
@@ -529,7 +528,10 @@ public final class Devnet implements AutoCloseable {
     new ModelRegistration(contracts, sender).register(program, _ -> {});
   }
 
-  /** A buyer of tokens with a funded wallet, and a folder of this name for its receipts. */
+  /**
+   * Returns a builder for an inference client with a funded wallet. The client stores its receipts
+   * in the subfolder {@code name}.
+   */
   public InferenceClient.Builder inferenceClient(String name) {
     return InferenceClient.builder(
             coordinatorUrl(),
@@ -553,7 +555,7 @@ public final class Devnet implements AutoCloseable {
             return client.offers().stream()
                 .anyMatch(offer -> offer.device().equals(device) && offer.name().equals(model));
           } catch (RequestRefused e) {
-            // The coordinator shares this process with the roles that are loading the model.
+            // Keep waiting: the coordinator can be slow while this process loads the model.
             progress.say("Still waiting for the offer. " + e.getMessage());
             return false;
           }

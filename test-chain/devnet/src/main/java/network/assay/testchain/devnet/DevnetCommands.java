@@ -34,7 +34,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** {@code assay devnet up|status|down}. */
+/** The commands {@code assay devnet up|status|down}, which manage a local development network. */
 @Command(
     name = "devnet",
     subcommands = InstallBesuCommand.class,
@@ -363,7 +363,10 @@ final class DevnetCommands implements Runnable {
     return 0;
   }
 
-  /** Lists the models and waits for their offers. A default model's failure is not fatal. */
+  /**
+   * Registers the models on chain, and waits until a provider offers them. If a default model is
+   * not offered, the network starts without it.
+   */
   private static void offerModels(
       Devnet devnet, List<Manifest> defaults, Optional<Manifest> chosen, Progress progress)
       throws IOException {

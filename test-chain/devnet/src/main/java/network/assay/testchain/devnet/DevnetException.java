@@ -1,6 +1,6 @@
 package network.assay.testchain.devnet;
 
-/** A fatal error of the development network. The message gives the cause and the remedy. */
+/** A fatal error of the development network, with a message for the user. */
 public final class DevnetException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -36,13 +36,13 @@ final class DevnetFiles {
   /** Every provider's price per session request, in millionths of a test dollar. */
   private static final String PRICE_PER_REQUEST = "50";
 
-  /** Devices find an oracle's telemetry port by this distance from its ingress port. */
+  /** The offset of an oracle's telemetry port from its ingress port. Devices rely on it. */
   private static final int TELEMETRY_PORT_OFFSET = 3;
 
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
-  /** Short by default, because test scenarios wait for it to expire. */
+  /** The time for a device to accept a job. It is short, because tests wait for it to expire. */
   long acceptWindowS = 8;
 
   private final DevnetLayout layout;
@@ -50,7 +50,6 @@ final class DevnetFiles {
   private final int httpPort = LoopbackPorts.reserve();
   private final int grpcPort = LoopbackPorts.reserve();
 
-  /** An oracle's identity and addresses. */
   record OracleSeat(int index, Address address, Bytes32 pin, int ingressPort, int peerPort) {}
 
   DevnetFiles(DevnetLayout layout, int oracleCount) {
@@ -98,7 +97,7 @@ final class DevnetFiles {
     }
   }
 
-  /** Sets the opening window in the oracles' files. The default is half the liability window. */
+  /** Sets the time that oracles give a provider to reveal its sampled work. */
   void setOpeningWindow(long windowS) {
     for (OracleSeat seat : oracles) {
       Path file = layout.oracleConfig(seat.index());
@@ -157,7 +156,7 @@ final class DevnetFiles {
     }
   }
 
-  /** Returns the profile of a small GPU challenge every five seconds, with very lax deadlines. */
+  /** Returns the settings of a small GPU challenge that runs every 5 s, with lax deadlines. */
   private static Map<String, Object> challenged(String deviceClass) {
     Map<String, Object> profile = new LinkedHashMap<>();
     profile.put("deviceClass", deviceClass);
@@ -201,7 +200,7 @@ final class DevnetFiles {
     write(layout.coordinatorConfig(), config);
   }
 
-  /** Lets other participants join with the coordinator's URL alone. */
+  /** Writes the network description, so that others can join with only the coordinator's URL. */
   void writeDescription(Deployment deployment, URI rpc, Bytes32 coordinatorPin) {
     List<NetworkDescription.Oracle> listed =
         oracles.stream()

@@ -50,7 +50,7 @@ record DevnetSetup(DevnetLayout layout, DevnetFiles files, List<ProviderSetup> p
     return new DeploymentPlan(
         Optional.empty(),
         account,
-        Address.ZERO, // the insurance pool
+        Address.ZERO, // zero selects the built-in insurance pool
         layout.key("treasury").address(),
         files.oracles().stream().map(DevnetFiles.OracleSeat::address).toList(),
         files.oracles().stream().map(DevnetFiles.OracleSeat::pin).toList(),

@@ -74,10 +74,7 @@ public record DevnetState(
         .filter(p -> startOf(p) == startedAtMs);
   }
 
-  /**
-   * Returns the chain's process if it is still running, as it is after the network's process
-   * was killed.
-   */
+  /** Returns the chain's process if it is running. It can outlive a killed network process. */
   Optional<ProcessHandle> chainProcess() {
     return ProcessHandle.of(chainPid)
         .filter(ProcessHandle::isAlive)

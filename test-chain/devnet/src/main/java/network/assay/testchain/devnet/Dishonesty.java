@@ -9,20 +9,20 @@ import network.assay.agent.runtime.EmbeddingsRuntime;
 import network.assay.oracle.replay.ModelRegistry;
 
 /**
- * Wrappers around an honest agent's ports that simulate misbehaving providers. They are not part of
- * the production agent.
+ * Decorators for an agent's dependencies ({@code Ports}) that simulate misbehaving providers. They
+ * are not part of the production agent.
  */
 public final class Dishonesty {
   private Dishonesty() {}
 
-  /** Declares fp32 weights, but runs the cheaper int8 weights. */
+  /** Simulates a provider that offers fp32 weights, but runs the cheaper int8 weights. */
   public static UnaryOperator<Ports> coarserModel() {
     return ports ->
         ports.withRuntime(
             EmbeddingsRuntime.load(Map.of(ModelRegistry.MINI_LM_FP32, ModelRegistry.MINI_LM_INT8)));
   }
 
-  /** Simulates a hung machine, which offers and stays connected but ignores all assignments. */
+  /** Simulates a hung machine, which keeps its offers and connection but ignores assigned jobs. */
   public static UnaryOperator<Ports> neverAnswers() {
     return ports -> ports.withAcceptance(ticket -> hang());
   }

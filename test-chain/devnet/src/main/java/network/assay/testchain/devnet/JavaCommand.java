@@ -18,10 +18,10 @@ final class JavaCommand {
     command.addAll(
         List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
     command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx1g"));
-    // Otherwise loading the classes causes several full collections.
+    // Start with a large metaspace, or class loading causes several full garbage collections.
     command.add("-XX:MetaspaceSize=128m");
     List<String> own = ManagementFactory.getRuntimeMXBean().getInputArguments();
-    // An archive that this process writes when it exits is not ready for others.
+    // Reuse this JVM's class data sharing archive, unless this JVM only writes it on exit.
     if (!own.contains("-XX:+AutoCreateSharedArchive")) {
       own.stream().filter(it -> it.startsWith("-XX:SharedArchiveFile=")).forEach(command::add);
     }

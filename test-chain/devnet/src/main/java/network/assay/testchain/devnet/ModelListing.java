@@ -80,7 +80,7 @@ final class ModelListing {
     }
   }
 
-  /** Lists a published model under the governor, which gives a checkpoint its name. */
+  /** Has governance list a model that is already registered, and waits for the timelock. */
   void adopt(Bytes32 model) {
     GovernanceCalls governance = contracts.governance();
     for (ContractCall call : new ModelDrafts(contracts).list(List.of(model.hex())).calls()) {

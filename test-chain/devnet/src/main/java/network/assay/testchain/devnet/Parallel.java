@@ -17,7 +17,7 @@ public final class Parallel {
 
   public static <T> List<T> all(List<Callable<T>> tasks) {
     List<T> results = new ArrayList<>();
-    // Starting a role is CPU-bound, and virtual threads would not take turns.
+    // Use platform threads: the tasks can be CPU-bound, and virtual threads are not preempted.
     try (ExecutorService pool = Executors.newThreadPerTaskExecutor(Thread::new)) {
       List<Future<T>> futures = pool.invokeAll(tasks);
       for (Future<T> future : futures) {

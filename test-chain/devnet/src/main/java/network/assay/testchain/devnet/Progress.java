@@ -4,10 +4,7 @@ import java.io.PrintWriter;
 import java.util.Locale;
 import network.assay.contracts.support.PrintableText;
 
-/**
- * Prints progress messages with the seconds since the start. They never go to standard output,
- * which is reserved for the result.
- */
+/** Prints progress messages, each with the seconds elapsed since this object was created. */
 public final class Progress {
   private static final String INDENT = " ".repeat(10) + "> ";
 
@@ -34,7 +31,8 @@ public final class Progress {
   }
 
   /**
-   * Continues a text that arrives in pieces. Control characters of a model's output are dropped.
+   * Prints the next piece of a streamed text, such as a model's answer. Control characters other
+   * than line breaks are dropped.
    */
   public synchronized void stream(String piece) {
     out.print(

@@ -14,7 +14,8 @@ import network.assay.agent.execute.Ports;
  * @param deviceClass the name of the device class that it claims
  * @param price the price of a job, in token base units
  * @param concurrentMax the maximum number of concurrent jobs
- * @param ports wraps the agent's ports to simulate misbehaviour; the identity if it is honest
+ * @param ports decorates the agent's dependencies to simulate misbehaviour; the identity function
+ *     for an honest provider
  * @param simulatesTee whether it offers ATTESTED with the TEE simulator, whose root certificate
  *     this network's oracles then trust
  * @param containers its container settings, if it runs consumers' containers
@@ -77,7 +78,7 @@ public record ProviderSetup(
           "podman", state, images, pricePerSecond, trustConsumers, Map.of("writableRoot", true));
     }
 
-    /** Creates settings for a provider that also sells jobs that are paid on acceptance. */
+    /** Creates settings that trust consumers: jobs are paid when the consumer accepts them. */
     public ContainerSetup(
         String engine, Path state, Path images, Optional<BigInteger> pricePerSecond) {
       this(engine, state, images, pricePerSecond, true);
@@ -115,7 +116,6 @@ public record ProviderSetup(
     return new ProviderSetup(name, deviceClass, price, concurrentMax, ports -> ports);
   }
 
-  /** Returns a copy with a simulated TEE. */
   public ProviderSetup withSimulatedTee() {
     return new ProviderSetup(
         name,
@@ -131,7 +131,6 @@ public record ProviderSetup(
         measured);
   }
 
-  /** Returns a copy that also runs containers. */
   public ProviderSetup withContainers(ContainerSetup setup) {
     return new ProviderSetup(
         name,
@@ -195,7 +194,7 @@ public record ProviderSetup(
         measured);
   }
 
-  /** A copy whose connection the oracles measure. */
+  /** Returns a copy whose uptime and bandwidth the oracles measure. */
   public ProviderSetup withMeasurements() {
     return new ProviderSetup(
         name,

@@ -58,7 +58,7 @@ public final class SimulatedHardware {
         Simulator.SENTENCE);
   }
 
-  /** Makes the oracles accept a simulated board too. Call it before they start. */
+  /** Makes the oracles also trust a simulated multi-GPU board. Call it before they start. */
   static void trust(DevnetLayout layout, SimulatedBoard board) throws IOException {
     Path folder = layout.folder().resolve("simulator");
     Files.writeString(folder.resolve("root.pem"), board.rootsPem(), StandardOpenOption.APPEND);

@@ -10,7 +10,10 @@ import network.assay.contracts.protocol.Address;
 import network.assay.coordinator.pay.UptoPayment;
 import network.assay.testchain.devnet.besu.BesuLocator;
 
-/** A local chain on the loopback interface, for development only. It mines a block a second. */
+/**
+ * A local chain on the loopback interface, for development only. By default, it mines one block per
+ * second.
+ */
 public interface TestChain extends AutoCloseable {
   /** Which software runs the chain. */
   enum Kind {
@@ -43,7 +46,7 @@ public interface TestChain extends AutoCloseable {
       return this;
     }
 
-    /** Why this chain cannot start on this machine, and how to install it; empty if it can. */
+    /** Returns why this chain cannot start on this machine, or empty if it can start. */
     public Optional<String> unavailable() {
       try {
         var _ =
@@ -61,13 +64,12 @@ public interface TestChain extends AutoCloseable {
 
   long CHAIN_ID = 31337;
 
-  /** Substitutes for the contracts that x402's "upto" scheme expects, as bytecode by address. */
+  /** Bytecode by address of test doubles for the contracts that x402 "upto" payments need. */
   Map<Address, String> STAND_INS =
       Map.of(UptoPayment.PERMIT2, StandIns.PERMIT2, UptoPayment.PROXY, StandIns.UPTO_PROXY);
 
   Kind kind();
 
-  /** Returns the URL of the chain's JSON-RPC endpoint. */
   URI rpc();
 
   /** Returns the name and version of the chain's software. */

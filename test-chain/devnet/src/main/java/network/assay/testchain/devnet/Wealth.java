@@ -8,8 +8,8 @@ import network.assay.contracts.client.assay.MoneyCalls;
 import network.assay.contracts.protocol.Address;
 
 /**
- * Sums an account's test dollars in base units: its wallet, credit, stake, and the pending and
- * claimable amounts in its buckets.
+ * Sums an account's test dollars in base units: its wallet balance, its credit in the vault, its
+ * stake, and its pending and claimable payouts.
  */
 public final class Wealth {
   private Wealth() {}
@@ -34,7 +34,10 @@ public final class Wealth {
     return all;
   }
 
-  /** What slashes have given to insurance and burned, or will once an oracle flushes them. */
+  /**
+   * Returns the totals of slashed stake that went to insurance and that was burned. Both include
+   * amounts that are recorded but not yet transferred (flushed).
+   */
   public static Map<String, BigInteger> slashed(AssayContracts contracts) {
     MoneyCalls money = contracts.money();
     Address insurance = money.insurance();
@@ -45,7 +48,8 @@ public final class Wealth {
           "insurance",
           of(contracts, insurance).add(money.ledger(insurance)).add(pending.toInsurance()));
       parts.put("burned", money.burned().add(pending.toBurn()));
-      if (pending.equals(money.slashedNotFlushed())) { // A flush in between would count twice.
+      // Read again if a flush happened meanwhile, because its amount could be counted twice.
+      if (pending.equals(money.slashedNotFlushed())) {
         return parts;
       }
     }

@@ -1,6 +1,6 @@
 /**
- * A development network on one machine: chain, contracts, oracles, coordinator and agents; {@code
- * assay devnet} and {@code assay demo}.
+ * Runs a development network on one machine, with a chain, contracts, oracles, a coordinator and
+ * agents. Provides the commands {@code assay devnet} and {@code assay demo}.
  */
 @NullMarked
 package network.assay.testchain.devnet;
