@@ -1,6 +1,6 @@
 package network.assay.contracts.protocol;
 
-/** A device's acceptance of a job, whose input has the content root {@code inputRoot}. */
+/** A device's signed promise to run a job, whose input has the content root {@code inputRoot}. */
 public record Accept(long jobId, Bytes32 orderHash, Bytes32 offerHash, Bytes32 inputRoot)
     implements TypedStruct {
   public static final StructType TYPE =

@@ -3,8 +3,8 @@ package network.assay.contracts.protocol;
 import java.util.Optional;
 
 /**
- * The consumer's approval of a result, on which a job of grade ACCEPTED is paid. The Order's
- * consumer signs it, and {@code resultHash} identifies the result that it decrypted and checked.
+ * The consumer's signed approval of a result, which releases the payment for a job of grade
+ * ACCEPTED. {@code resultHash} identifies the result that the consumer decrypted and checked.
  */
 public record Acceptance(long jobId, Bytes32 resultHash) implements TypedStruct {
   public static final StructType TYPE =
@@ -15,9 +15,9 @@ public record Acceptance(long jobId, Bytes32 resultHash) implements TypedStruct 
   }
 
   /**
-   * Creates the message that the consumer must sign for a result to be paid. For a metered job it
-   * also binds the container's evidence, and so its run time: {@code resultHash = H(result hash ‖
-   * workRoot)}.
+   * Creates the message that the consumer must sign for a result to be paid. For a metered job, the
+   * message also covers the container's evidence, which includes the billed run time: {@code
+   * resultHash = H(result hash ‖ workRoot)}.
    *
    * @param resultHash the result hash of the verdict
    */
@@ -61,7 +61,7 @@ public record Acceptance(long jobId, Bytes32 resultHash) implements TypedStruct 
           fromWords(in.raw(TYPE.wordsLength())), Signature.of(in.raw(Signature.SIZE)));
     }
 
-    /** Whether {@code consumer} signed it for this market. */
+    /** Whether {@code consumer} signed this acceptance in the market's EIP-712 domain. */
     public boolean isBy(Address consumer, Eip712Domain market) {
       return Secp256k1.recover(message.digest(market), signature).equals(Optional.of(consumer));
     }

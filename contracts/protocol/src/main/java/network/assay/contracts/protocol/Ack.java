@@ -1,8 +1,8 @@
 package network.assay.contracts.protocol;
 
 /**
- * An oracle's statement that it has stored a bundle durably. The field {@code drawCommit} commits
- * the oracle to its random sample.
+ * An oracle's statement that it has durably stored a job's evidence bundle. {@code drawCommit} is a
+ * hash commitment to the secret seed from which the oracle picks the parts to verify.
  */
 public record Ack(long epoch, long jobId, Bytes32 bundleHash, Bytes32 drawCommit)
     implements TypedStruct {

@@ -3,7 +3,7 @@ package network.assay.contracts.protocol;
 import java.math.BigInteger;
 import java.util.Arrays;
 
-/** Reads what {@link Bytes} wrote. Reads are bounds-checked, and short input gives TRUNCATED. */
+/** Reads values that {@link Bytes} wrote. Reading past the end throws the error TRUNCATED. */
 public final class ByteReader {
   private final byte[] bytes;
   private int at;
@@ -80,7 +80,7 @@ public final class ByteReader {
     return (int) length;
   }
 
-  /** Refuses trailing bytes. */
+  /** Throws the error TRAILING_BYTES if any input is left unread. */
   public void end() {
     if (remaining() != 0) {
       throw new ProtocolException("TRAILING_BYTES", "none", remaining());

@@ -233,6 +233,7 @@ public final class ConsumerClient implements AutoCloseable {
     return new Insurance(this, purchases, store, deployment, signer, rpcUrls);
   }
 
+  /** The ids of an order that the coordinator has accepted. */
   public record Submitted(Bytes32 orderHash, String jobId) {}
 
   /** A signed order. It can be sent repeatedly, because the coordinator accepts it only once. */

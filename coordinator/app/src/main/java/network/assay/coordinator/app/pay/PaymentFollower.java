@@ -70,6 +70,7 @@ public final class PaymentFollower {
     this.clockMs = clockMs;
   }
 
+  /** The status of a payment. */
   public sealed interface Progress {
     /** The transfer's transaction hash, or an empty string before it is sent. */
     String transaction();

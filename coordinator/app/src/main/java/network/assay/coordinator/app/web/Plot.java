@@ -35,8 +35,10 @@ public record Plot(
   /** One column; {@code label} is its time and value. */
   public record Column(int x, int y, int width, int height, String label) {}
 
+  /** A horizontal grid line and its label. */
   public record Line(int y, String label) {}
 
+  /** A label on the time axis. */
   public record Mark(int x, String label) {}
 
   /**

@@ -68,8 +68,8 @@ public final class ConsumerCommand implements Runnable {
   }
 
   /**
-   * Runs with these arguments and returns the exit code: 0 done, 1 refused or failed, 2 usage, 3
-   * unusable input.
+   * Runs a command and returns its exit code: 0 on success, 1 if the job, coordinator or chain
+   * failed, 2 for a usage error, and 3 for other errors, such as a rejected request.
    */
   public static int execute(PrintWriter out, PrintWriter err, String... args) {
     return CommandLines.of(new ConsumerCommand())
@@ -112,7 +112,7 @@ public final class ConsumerCommand implements Runnable {
     return isTheirs ? 1 : 3;
   }
 
-  /** The JDK's message for these is only the file's name. */
+  /** Returns a readable message. The JDK's message for these file errors is only the file name. */
   private static String message(Exception e) {
     return switch (e) {
       case NoSuchFileException file -> file.getFile() + " does not exist.";

@@ -19,7 +19,7 @@ import network.assay.coordinator.client.NpyWriter;
  * Proposal 1; versions 1 to 3 of the format).
  */
 public final class Npy {
-  /** Large enough for the biggest job matrix, even if its small entries are saved as int64. */
+  /** The file size limit. It fits a job's largest matrix, even with entries saved as int64. */
   private static final long BYTES_MAX = 4L << 20;
 
   private static final byte[] MAGIC = {(byte) 0x93, 'N', 'U', 'M', 'P', 'Y'};
@@ -42,7 +42,6 @@ public final class Npy {
     this.data = data;
   }
 
-  /** Reads a file, after checking its size against the limit. */
   public static Npy read(Path file) {
     byte[] bytes;
     try {
@@ -58,11 +57,7 @@ public final class Npy {
     return parse(file.toString(), bytes);
   }
 
-  /**
-   * Parses untrusted bytes.
-   *
-   * @param name the file's name, for error messages
-   */
+  /** Parses an untrusted file. {@code name} is used only in error messages. */
   static Npy parse(String name, byte[] bytes) {
     boolean known =
         bytes.length >= 12
@@ -193,12 +188,10 @@ public final class Npy {
     };
   }
 
-  /** See {@link NpyWriter#of(int[][])}. */
   public static byte[] of(int[][] rows) {
     return NpyWriter.of(rows);
   }
 
-  /** See {@link NpyWriter#of(double[], int...)}. */
   public static byte[] of(double[] numbers, int... shape) {
     return NpyWriter.of(numbers, shape);
   }

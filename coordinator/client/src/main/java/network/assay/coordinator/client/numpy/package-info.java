@@ -1,4 +1,4 @@
-/** Arrays in the files that NumPy reads and writes. */
+/** Reads and writes arrays in NumPy's file format. */
 @NullMarked
 package network.assay.coordinator.client.numpy;
 

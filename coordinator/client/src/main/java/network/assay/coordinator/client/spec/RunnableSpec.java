@@ -187,7 +187,7 @@ public record RunnableSpec(
         .startedIn(spec.path("workingDirectory").asString(""));
   }
 
-  /** Without declared outputs, the output is {@code result}, as for {@code assay run}. */
+  /** Returns the declared outputs, or by default one file named {@code result}. */
   private static List<ContainerJob.Output> outputs(JsonNode spec) {
     long disk = SpecValidator.bytes(spec.at("/resources/disk"), DISK);
     List<ContainerJob.Output> outputs = new ArrayList<>();
@@ -270,7 +270,7 @@ public record RunnableSpec(
     return bits;
   }
 
-  /** Bytes of {@code 256MiB}, {@code 4Gi}, {@code 4g}, {@code 4GB} or a plain number. */
+  /** Parses a size in bytes, such as {@code 256MiB}, {@code 4Gi}, {@code 4GB} or a plain number. */
   public static long size(String text) {
     return Quantities.bytes(text)
         .orElseThrow(() ->
@@ -278,7 +278,7 @@ public record RunnableSpec(
                 "MALFORMED_SIZE", "Specify a size such as 256MiB or 4Gi, not " + text + "."));
   }
 
-  /** Milliseconds of {@code 90s}, {@code 5m} or {@code 1h30m}. */
+  /** Parses a duration, such as {@code 90s}, {@code 5m} or {@code 1h30m}, into milliseconds. */
   public static long timeMs(String text) {
     return 1_000
         * Quantities.seconds(text)

@@ -48,14 +48,14 @@ public final class SpecText {
           .build();
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
-  /** Fields whose numbers and booleans are kept as typed, so that {@code 3.10} stays 3.10. */
+  /** Fields whose numbers and booleans are read as strings, so that {@code 3.10} is not 3.1. */
   private static final Pattern TEXT_FIELDS =
       Pattern.compile(
           "/(env|command)/[^/]*|/(name|model|command)|/(in|out)puts/[0-9]+/(name|root)"
               + "|/resources/gpu/(computeCapabilityMin|models/[0-9]+)"
               + "|/services/[^/]*/(environment|env|command|args|entrypoint)(/[^/]*)?");
 
-  /** Compose files and Akash SDLs give empty values a meaning. */
+  /** Fields that may be null, because empty values are valid in Compose and Akash SDL files. */
   private static final Pattern NULLABLE_FIELDS =
       Pattern.compile("/(services|volumes|networks|profiles|x-[^/]*)(/.*)?");
 
@@ -97,12 +97,15 @@ public final class SpecText {
     }
   }
 
-  /** A specification that another format was translated to. It has no positions. */
+  /** Wraps a specification that was translated from another format, and has no source positions. */
   SpecText(JsonNode tree) {
     this.tree = tree;
   }
 
-  /** A YAML error has a context and then the problem, each followed by indented source lines. */
+  /**
+   * Converts a parser's exception into a short message with a position. A YAML parser's message has
+   * a context line and then the problem, each followed by indented source lines.
+   */
   private static Unreadable syntaxError(JacksonException e, String text) {
     Matcher pasted = PASTED.matcher(text);
     if (pasted.find()) {
@@ -140,7 +143,7 @@ public final class SpecText {
     if (problem.startsWith("expected <block end>")) {
       return "this line does not continue the one before: check its indentation and quotes";
     }
-    if (problem.startsWith("Unrecognized token")) { // the token may be a secret
+    if (problem.startsWith("Unrecognized token")) { // omit the token, which may be a secret
       return "the text must be in double quotes";
     }
     String plain =

@@ -25,7 +25,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Validates a specification against the schema, and against the rules that span several fields. */
 public final class SpecValidator {
-  /** The shipped JSON Schema, a resource beside this class. */
+  /** The name of the JSON Schema, a classpath resource in this package. */
   public static final String SCHEMA = "job-spec-2.schema.json";
 
   private static final int PROBLEMS_MAX = 50;

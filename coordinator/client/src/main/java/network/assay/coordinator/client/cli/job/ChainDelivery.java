@@ -31,9 +31,6 @@ final class ChainDelivery {
   private final EvidenceLeaf leaf;
   private final Order order;
 
-  /**
-   * @param receipt a receipt that the caller has already verified
-   */
   ChainDelivery(Receipt receipt) {
     this.receipt = receipt.authenticated();
     this.leaf = EvidenceLeaf.parse(Hex.decode(this.receipt.leaf().data(), EvidenceLeaf.SIZE));
@@ -47,7 +44,6 @@ final class ChainDelivery {
     return leaf.jobId();
   }
 
-  /** Whether the result was already delivered to the contract. */
   boolean isDone(List<URI> rpcUrls, Deployment deployment) {
     try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(rpcUrls, deployment.chainId()))) {
       return new AssayContracts(rpc, deployment).callbacks().isDelivered(leaf.jobId());
@@ -55,7 +51,7 @@ final class ChainDelivery {
   }
 
   /**
-   * Sends the delivery transaction. It uses at most the order's callbackGas plus about 250,000 gas.
+   * Sends the delivery transaction. The wallet pays the gas, including that of the callback.
    *
    * @return the transaction's hash
    * @throws ConsumerException NOT_DELIVERED if the job is not FINAL, or the callback would fail

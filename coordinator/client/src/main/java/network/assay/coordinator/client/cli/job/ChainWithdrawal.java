@@ -17,7 +17,7 @@ import network.assay.coordinator.client.OrderFollower;
 import network.assay.coordinator.client.OwnTransaction;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 
-/** Withdraws a consumer's credit, with its own gas or else through the coordinator. */
+/** Withdraws a consumer's credit. If the wallet has no ETH for gas, the coordinator relays it. */
 final class ChainWithdrawal {
   /** The most polls. At four a second, they cover the time of a few blocks. */
   private static final int LOOKS = 120;
@@ -59,7 +59,7 @@ final class ChainWithdrawal {
   record Withdrawn(BigInteger amount, BigInteger waits, Optional<String> transaction) {}
 
   /**
-   * Withdraws all credit and waits until that is mined. A retry after an interruption pays once.
+   * Withdraws all credit and waits until the withdrawal is mined. A retry never withdraws twice.
    *
    * @throws ConsumerException NOT_WITHDRAWN with the contract's reason, or NO_GAS
    */
@@ -126,8 +126,8 @@ final class ChainWithdrawal {
   }
 
   /**
-   * Waits for a coordinator's automatic claim, which makes RPC endpoints reject this client's claim
-   * even before it is mined.
+   * Waits until no funds are left to claim, and returns the balances, or empty on timeout.
+   * Coordinators claim automatically, and their pending claim makes this client's claim fail.
    */
   private Optional<Held> claimedByOthers() {
     for (int i = 0; i < LOOKS; i++) {

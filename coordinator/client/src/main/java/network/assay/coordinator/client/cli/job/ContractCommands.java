@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
 final class ContractCommands {
   private ContractCommands() {}
 
-  /** {@code assay job prepare …}. */
+  /** {@code assay job prepare}: creates an order that a contract will fund. */
   @Command(
       name = "prepare",
       mixinStandardHelpOptions = true,
@@ -87,7 +87,7 @@ final class ContractCommands {
     }
   }
 
-  /** {@code assay job hand-in ORDER}. */
+  /** {@code assay job hand-in ORDER}: submits an order after its contract has funded it. */
   @Command(
       name = "hand-in",
       mixinStandardHelpOptions = true,
@@ -113,7 +113,7 @@ final class ContractCommands {
     }
   }
 
-  /** {@code assay job deliver ORDER --rpc URL}. */
+  /** {@code assay job deliver ORDER}: sends a final result to the contract that ordered it. */
   @Command(
       name = "deliver",
       mixinStandardHelpOptions = true,

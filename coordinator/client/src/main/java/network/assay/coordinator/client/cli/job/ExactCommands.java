@@ -57,7 +57,7 @@ final class ExactCommands {
     }
   }
 
-  /** A product of two matrices of small integers. */
+  /** {@code assay job multiply}: orders the product of two matrices of small integers. */
   @Command(
       name = "multiply",
       mixinStandardHelpOptions = true,
@@ -112,7 +112,7 @@ final class ExactCommands {
     }
   }
 
-  /** A small network, trained on the consumer's samples. */
+  /** {@code assay job train}: orders the training of a small classifier on the given samples. */
   @Command(
       name = "train",
       mixinStandardHelpOptions = true,

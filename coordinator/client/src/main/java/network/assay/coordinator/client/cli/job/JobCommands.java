@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
-/** {@code assay job …}. */
+/** {@code assay job}: the commands that order and manage jobs step by step. */
 @Command(
     name = "job",
     mixinStandardHelpOptions = true,
@@ -104,7 +104,7 @@ public final class JobCommands implements Runnable {
     }
   }
 
-  /** Formats a quote. Scripts, which have no terminal, get base units and Unix seconds. */
+  /** Formats a quote. Without a terminal, it uses base units and Unix seconds, for scripts. */
   private static String line(ConsumerClient.Quote quote) {
     String dollars = Amounts.dollars(quote.price());
     if (Output.isTerminal()) {
@@ -217,7 +217,7 @@ public final class JobCommands implements Runnable {
         }
       }
       if (!Output.isTerminal()) {
-        // Scripts read two columns, sorted by hash.
+        // Without a terminal, print only the hash and the state, sorted by hash, for scripts.
         lines.clear();
         states.forEach((hash, state) -> lines.add(hash + "  " + state));
       }
@@ -232,9 +232,7 @@ public final class JobCommands implements Runnable {
     }
   }
 
-  /**
-   * Returns an order's state. A rejected order is stored locally, but unknown to the coordinator.
-   */
+  /** Returns an order's state, or NOT_TAKEN for a local order unknown to the coordinator. */
   private static String state(ConsumerClient client, String orderHash) {
     try {
       return client.status(orderHash).state();

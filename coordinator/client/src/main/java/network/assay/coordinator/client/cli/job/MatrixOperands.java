@@ -53,7 +53,6 @@ record MatrixOperands(MatrixInput input, int rows, int columns) {
     return out;
   }
 
-  /** Removes the padding from a product. */
   int[][] cut(int[][] product) {
     return Arrays.stream(product)
         .limit(rows)

@@ -26,7 +26,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code assay job stop ORDER}. */
+/** {@code assay job stop ORDER}: prevents further attempts of an order, and ends its billing. */
 @Command(
     name = "stop",
     mixinStandardHelpOptions = true,
@@ -50,7 +50,7 @@ final class StopCommand implements Callable<Integer> {
 
   @Mixin private OnChainOption onChain = new OnChainOption();
 
-  /** Empty unless the user asks for a transaction. */
+  /** The RPC endpoints. The list is empty unless the user asks to stop the job on chain. */
   private List<URI> rpc = List.of();
 
   @Override
@@ -82,7 +82,10 @@ final class StopCommand implements Callable<Integer> {
     }
   }
 
-  /** Stops the work's other orders, unless --on-chain is given to refund a lost order sooner. */
+  /**
+   * Stops the other orders for the same work, and returns the text to print. With --on-chain they
+   * are only listed, because the user may just want a faster refund of one failed order.
+   */
   private String stopOthers(ConsumerClient client, WalletOrders wallet, Map<String, Object> out) {
     List<String> others = client.othersAtWork(Bytes32.fromHex(id).hex());
     if (others.isEmpty()) {
@@ -129,7 +132,10 @@ final class StopCommand implements Callable<Integer> {
     return (mayBePaid ? "no further attempts; " : "stopped; ") + stop.sentence();
   }
 
-  /** Stops the job on chain. Once billing has ended, that only speeds up the refund. */
+  /**
+   * Stops the job on chain. If a metered job's billing has already ended, this only speeds up the
+   * refund, so a lack of ETH is then not an error.
+   */
   private String tryOnChain(WalletOrders.Stop stop, Map<String, Object> out) {
     try {
       return onChain(stop, out);
@@ -147,7 +153,7 @@ final class StopCommand implements Callable<Integer> {
     }
   }
 
-  /** A session has no order at the coordinator, so only the chain can end it. */
+  /** Stops a session with a transaction, because the coordinator has no order for a session. */
   private int stopSession() {
     BigInteger number = new BigInteger(id);
     if (number.bitLength() > Long.SIZE || !JobIds.isMetered(number.longValue())) {
@@ -171,7 +177,10 @@ final class StopCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** Stops an order. One in flight cannot be cancelled on chain yet, so this waits for it. */
+  /**
+   * Stops an order at the coordinator. For an on-chain stop, it also waits while the order's
+   * opening transaction is pending, because the order cannot be cancelled before that is mined.
+   */
   private WalletOrders.Stop stop(WalletOrders wallet, Bytes32 order) {
     long end = System.nanoTime() + STOP_TIMEOUT.toNanos();
     WalletOrders.Stop stopped = wallet.stop(order);
@@ -179,7 +188,7 @@ final class StopCommand implements Callable<Integer> {
       LockSupport.parkNanos(PAUSE.toNanos());
       stopped = wallet.stop(order);
     }
-    // After a stop on chain, the consumer still accepts the result and pays for the time used.
+    // For an on-chain stop, do not end the billing: the consumer still pays for the time used.
     return stopped.billing() && rpc.isEmpty() ? wallet.endBilling(order) : stopped;
   }
 

@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code assay job withdraw}. */
+/** {@code assay job withdraw}: shows or withdraws the wallet's credit in the vault. */
 @Command(
     name = "withdraw",
     mixinStandardHelpOptions = true,

@@ -136,7 +136,6 @@ public final class ModelCommands implements Runnable {
     return 0;
   }
 
-  /** Adds the manifest's fields to a model's output. */
   private static void describe(
       ListedModel model, List<ListedModel> listed, Map<String, Object> out) {
     Manifest manifest = model.manifest();
@@ -167,7 +166,7 @@ public final class ModelCommands implements Runnable {
     return Boolean.FALSE.equals(members.get(OWNS_NAME)) && "LISTED".equals(members.get("state"));
   }
 
-  /** Aligned columns under their headings. A column that no model has a value for is left out. */
+  /** Formats the models as an aligned table with headings, omitting columns that have no value. */
   static List<String> table(List<Map<String, Object>> models) {
     List<StringBuilder> lines =
         Stream.generate(StringBuilder::new).limit(models.size() + 1L).toList();
@@ -189,7 +188,10 @@ public final class ModelCommands implements Runnable {
         .toList();
   }
 
-  /** Only the registry's logs list every entry. Without them, its state gives the usable ones. */
+  /**
+   * Returns all registry entries from the event logs. If the logs cannot be searched, returns only
+   * the usable entries, which are read from the contract's state.
+   */
   private List<ModelCalls.Entry> entries(AssayContracts contracts, ClientOptions options) {
     Chain chain = new Chain(contracts.rpc(), contracts.deployment(), options.namedCoordinator());
     ModelCalls registry = contracts.models();
@@ -382,7 +384,7 @@ public final class ModelCommands implements Runnable {
     return 0;
   }
 
-  /** Deposits nothing for an entry that exists, so that repeating the command pays once. */
+  /** Deposits the registration bond, unless the entry exists, so a repeated command pays once. */
   private static void depositBond(
       OwnTransaction wallet, AssayContracts contracts, Address owner, ModelCalls.Terms terms) {
     if (contracts.models().find(owner, terms.id()).isPresent()) {

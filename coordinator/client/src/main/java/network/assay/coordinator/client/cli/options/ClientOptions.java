@@ -47,7 +47,7 @@ public final class ClientOptions {
   /** The help text for a parameter that is passed to {@link #orderOf}. */
   public static final String ORDER_HELP = "The order's name, its hash or a job id.";
 
-  /** The size limit of key files and address books. */
+  /** The size limit of key files and deployment files. */
   private static final int FILE_BYTES_MAX = 1 << 20;
 
   private static final Pattern IMAGE =
@@ -113,7 +113,7 @@ public final class ClientOptions {
     return namedCoordinator().orElse(LOCAL_COORDINATOR);
   }
 
-  /** The coordinator of the options or of the network, without the local default. */
+  /** Returns the URL from --coordinator or --network, without falling back to localhost. */
   public Optional<URI> namedCoordinator() {
     return Optional.ofNullable(coordinator)
         .or(() -> description().flatMap(NetworkDescription::coordinator));
@@ -123,7 +123,7 @@ public final class ClientOptions {
     return deployment != null || network() != null;
   }
 
-  /** The address of the network. The same option also takes a container's traffic rule. */
+  /** Returns the network's URL or file from --network, ignoring the values "open" and "none". */
   private @Nullable String network() {
     return only(networks.stream().filter(value -> !TRAFFIC.contains(value)).toList())
         .orElseGet(NetworkOption::variable);
@@ -163,7 +163,10 @@ public final class ClientOptions {
         !asksLocalSecrets() && !remembersLocalSecrets, true, System.err::println);
   }
 
-  /** Returns the backup setting of a service or cluster, which is remembered in its subfolder. */
+  /**
+   * Returns the secret backup setting of a service or cluster. A marker file in its subfolder
+   * remembers --local-secrets for later commands.
+   */
   public SecretBackup backupOf(String subfolder) throws IOException {
     Path marker = orders.resolve(subfolder).resolve("local-secrets");
     if (asksLocalSecrets()) {
@@ -182,7 +185,7 @@ public final class ClientOptions {
     return WalletIndex.of(addressBook(), signer().address());
   }
 
-  /** Lets commands in other folders find the orders folder. */
+  /** Records the orders folder in the wallet's index, so that commands run elsewhere find it. */
   public void indexOrders() {
     index().add(WalletIndex.Kind.ORDERS, orders);
   }
@@ -192,7 +195,7 @@ public final class ClientOptions {
   }
 
   /**
-   * Switches to the wallet's orders folder that has this file, unless the current one has it.
+   * Finds the file in the current orders folder, or switches to another of the wallet's folders.
    *
    * @param file a relative path that is unique to one purchase
    * @return whether any folder has the file
@@ -214,7 +217,7 @@ public final class ClientOptions {
     }
   }
 
-  /** A client in the folder of this order, which is given by its hash or a job id. */
+  /** Opens a client on the orders folder that holds this order, given by its hash or a job id. */
   public ConsumerClient openFor(String id) {
     String hash = id;
     if (id.matches("[0-9]{1,20}")) {
@@ -263,7 +266,7 @@ public final class ClientOptions {
     return description().map(NetworkDescription::rpc).orElse(List.of());
   }
 
-  /** The given endpoints, or else those of $ASSAY_RPC or of --network. */
+  /** Returns the given RPC endpoints if there are any, else those of $ASSAY_RPC or --network. */
   public List<URI> endpoints(List<URI> given, String neededBy) {
     if (!given.isEmpty()) {
       return given;
@@ -287,11 +290,11 @@ public final class ClientOptions {
       Path real = path.toRealPath();
       return key.isSecret(real) || real.startsWith(orders.toRealPath());
     } catch (IOException e) {
-      return false; // it cannot be read either, or there are no orders yet
+      return false; // the path is unreadable, or the orders folder does not exist yet
     }
   }
 
-  /** The option with which another command names the same contracts. */
+  /** Returns the --network or --deployment option to print in a suggested command. */
   public String networkOption() {
     return deployment == null ? "--network '" + network() + "'" : "--deployment " + deployment;
   }
@@ -321,7 +324,6 @@ public final class ClientOptions {
     return new OrderStore(orders).journal(wallet().address());
   }
 
-  /** Returns the signer for the wallet's own transactions. */
   public TxSigner wallet() {
     return new DigestTxSigner(signer());
   }
@@ -342,7 +344,7 @@ public final class ClientOptions {
     }
   }
 
-  /** The market for programs. The caller closes its client. */
+  /** Opens the market for listed container programs. The caller must close its ConsumerClient. */
   public ProgramMarket programs(RpcEndpoints rpc) {
     return new ProgramMarket(
         open(),

@@ -115,17 +115,13 @@ public final class OrderAndWait {
     return total == null ? request : request.inAllAtMost(Dollars.toBaseUnits(total));
   }
 
-  /** Returns the command's exit code: 0 with a result, 1 without. */
+  /** Runs one job, and returns the exit code: 0 if it gave a successful result, otherwise 1. */
   public int run(CommandSpec spec, ClientOptions options, JobRequest request, Keeping keeping)
       throws IOException {
     return run(spec, options, Work.of(request), Optional.empty(), keeping);
   }
 
-  /**
-   * Runs the work and returns the exit code, optionally testing its providers.
-   *
-   * @param audited runs the tests; empty for none
-   */
+  /** Runs the work and returns the exit code. If {@code audited} is present, it tests providers. */
   public int run(
       CommandSpec spec,
       ClientOptions options,
@@ -165,7 +161,7 @@ public final class OrderAndWait {
     }
   }
 
-  /** The folder is created only for a result, so this checks its nearest existing parent. */
+  /** Checks the output folder, or its nearest existing parent, before anything is paid. */
   private void requireWritableOutput() {
     Path existing = out.toAbsolutePath();
     while (!Files.exists(existing, LinkOption.NOFOLLOW_LINKS)) {
@@ -181,7 +177,7 @@ public final class OrderAndWait {
     }
   }
 
-  /** Only a plain container can have an open network. */
+  /** Whether a container failed without network access, but could have had it (grade ACCEPTED). */
   private static boolean failedOffline(
       JobRequest request, JobStatus status, Map<String, Object> summary) {
     boolean isOffline =
@@ -194,7 +190,7 @@ public final class OrderAndWait {
         && (summary.containsKey("exitCode") || status.state().equals("REFUNDED"));
   }
 
-  /** Runs a text that needs several jobs, and returns the exit code. */
+  /** Embeds a text that is too long for one job as several jobs, and returns the exit code. */
   public int runSplit(CommandSpec spec, ClientOptions options, Work work, VectorFormat format)
       throws IOException {
     requireWritableOutput();
@@ -227,7 +223,7 @@ public final class OrderAndWait {
     }
   }
 
-  /** Only the folder of a split job's first run knows which parts are paid. */
+  /** Warns if the text was already ordered from another folder, whose parts would be paid again. */
   private static void warnOfRepeat(ClientOptions options, String firstOrder, PrintWriter err) {
     List<Path> others = options.index().holding(firstOrder);
     if (others.isEmpty() || Files.exists(options.orders().resolve(firstOrder))) {
@@ -272,7 +268,7 @@ public final class OrderAndWait {
   private static void print(CommandSpec spec, ClientOptions options, Map<String, Object> summary) {
     BigInteger paid = new BigInteger(String.valueOf(summary.get("paid")));
     if (options.json() || !Output.isTerminal()) {
-      // Standard output is for a program then, and has base units.
+      // Standard output is then read by a program and uses base units, so show dollars here.
       spec.commandLine().getErr().println("Total paid: " + Amounts.dollars(paid));
     }
     spec.commandLine()
@@ -287,7 +283,7 @@ public final class OrderAndWait {
       Map<String, Object> summary,
       PrintWriter err,
       ContainerLog log) {
-    /** Prints each change of state, and a container's output. */
+    /** Returns a listener that prints each change of state, and streams a container's output. */
     Consumer<JobStatus> progress(JobRequest request) {
       boolean streams = request.container().isPresent() && request.replicas().isEmpty();
       return streams ? told(err).andThen(status -> log.follow(status.orderHash())) : told(err);
@@ -307,11 +303,7 @@ public final class OrderAndWait {
     return client.awaitResult(order, limit, waiting.progress(request));
   }
 
-  /**
-   * Orders the work and waits for it.
-   *
-   * @param learnt receives the outcome of replicated work
-   */
+  /** Orders the work and waits for it. {@code learnt} receives the outcome of replicated work. */
   private JobStatus ordered(Waiting waiting, Work work, Consumer<ReplicaOrders.Outcome> learnt) {
     PrintWriter err = waiting.err();
     List<ConsumerClient.Submitted> submitted =
@@ -341,7 +333,10 @@ public final class OrderAndWait {
     err.flush();
   }
 
-  /** Waits for the orders. For replicas, it returns a majority status, or else the first one. */
+  /**
+   * Waits for the orders. For replicas, returns the status of a replica in the majority, or of the
+   * first replica if there is none.
+   */
   private JobStatus await(
       Waiting waiting,
       List<ConsumerClient.Submitted> orders,
@@ -361,7 +356,7 @@ public final class OrderAndWait {
     return outcome.result().map(ReplicaOrders.Result::status).orElse(outcome.each().getFirst());
   }
 
-  /** Adds the payments and refunds of reordered work to the summary. */
+  /** Adds the payments and refunds of work that moved to another device to the summary. */
   private void tellMoves(
       ConsumerClient client,
       String id,
@@ -377,7 +372,7 @@ public final class OrderAndWait {
           }
         }
       } catch (ConsumerException e) {
-        err.println(e.getMessage()); // the result has arrived, so it is still reported
+        err.println(e.getMessage()); // only warn, because the result itself has arrived
       }
       account = client.account(id);
     }

@@ -101,12 +101,18 @@ public final class HardwareOptions {
 
   @Mixin private LinkOptions link = new LinkOptions();
 
-  /** Options that describe a GPU replace the file's GPU. Other conditions only add to it. */
+  /**
+   * Merges the command-line options into a specification file's requirements. If the options
+   * describe a GPU, they replace all of the file's GPU requirements.
+   */
   public static HardwareWish over(HardwareWish file, HardwareWish options) {
     return combine(describesGpu(options) ? options : file, file, options);
   }
 
-  /** Merges requirements. The file's TEE applies to any GPU, as it decides who can read inputs. */
+  /**
+   * Merges the requirements, taking the GPU fields from {@code gpu}. The file's TEE requirement is
+   * kept unless the options set one, because it decides who can read the inputs.
+   */
   private static HardwareWish combine(HardwareWish gpu, HardwareWish file, HardwareWish options) {
     return new HardwareWish(
             gpu.gpuModels(),
@@ -139,24 +145,24 @@ public final class HardwareOptions {
     return toWish(cards == null ? 0 : cards);
   }
 
-  /** A container sees only dedicated GPUs, so describing one without a count asks for one. */
+  /** Returns a container's requirements. Describing a GPU without --gpus requests one GPU. */
   HardwareWish toContainerWish(HardwareWish file) {
     return applyTo(file, cards == null ? toRentalWish() : toWish());
   }
 
-  /** A given count replaces the file's GPU, even if it is 0. */
+  /** Merges options into the file's requirements. Even --gpus 0 replaces the file's GPU fields. */
   private HardwareWish applyTo(HardwareWish file, HardwareWish options) {
     return cards == null ? over(file, options) : combine(options, file, options);
   }
 
-  /** Whether a container would select its provider by a GPU that it does not get. */
+  /** Whether the requirements demand a provider with a GPU, but give the container no GPU. */
   static boolean lacksItsGpu(HardwareWish hardware, @Nullable String deviceClass) {
     boolean isGpuClass = deviceClass != null && deviceClass.startsWith("gpu/");
     return hardware.cards() == 0
         && (isGpuClass || describesGpu(hardware) || hardware.tee().equals("cpu-and-gpu"));
   }
 
-  /** Warns of the file's GPU conditions that the options removed. Its price limit still applies. */
+  /** Returns a warning that lists the file's GPU requirements that the options removed, if any. */
   public Optional<String> droppedNotice(HardwareWish file, HardwareWish wanted) {
     List<String> dropped = new ArrayList<>();
     if (cards == null && wanted.cards() < file.cards()) {
@@ -186,13 +192,12 @@ public final class HardwareOptions {
             + ".");
   }
 
-  /** A rental that describes a GPU gets a whole one. */
+  /** Returns a rental's requirements. Describing a GPU without a count requests one whole GPU. */
   public HardwareWish toRentalWish() {
     HardwareWish given = toWish();
     return given.cards() == 0 && describesGpu(given) ? toWish(1) : given;
   }
 
-  /** Returns a rental's requirements, merged with those of its file. */
   public HardwareWish toRentalWish(HardwareWish file) {
     return applyTo(file, toRentalWish());
   }

@@ -68,7 +68,7 @@ public final class RequestOptions {
 
   private Traffic traffic = Traffic.DEFAULT;
 
-  /** The variables that a Compose file may use. A program gets none. */
+  /** The variables that a Compose file may interpolate. Empty for non-interactive callers. */
   private Map<String, String> shell = Map.of();
 
   @Option(
@@ -198,7 +198,8 @@ public final class RequestOptions {
   }
 
   /**
-   * Whether the arguments are a command. One argument is, only after -- and if it names no file.
+   * Whether the arguments are a command instead of a specification file. A single argument is a
+   * command only if it follows "--" and does not look like a file.
    */
   private boolean isCommand() {
     return words.size() > 1
@@ -208,7 +209,7 @@ public final class RequestOptions {
             && !Files.isRegularFile(Path.of(words.getFirst())));
   }
 
-  /** Rejects an image or a model in place of the command, as Docker users may write it. */
+  /** Rejects an image or model name given in place of the command, a habit of Docker users. */
   private void refuseImageAsCommand() {
     String first = words.getFirst();
     if (first.matches("[a-z0-9][a-z0-9._/@-]*:[\\w.-]+") && Files.notExists(Path.of(first))) {
@@ -296,7 +297,9 @@ public final class RequestOptions {
     return new Work(List.of(attestedIfAsked(graded, false)), Optional.empty(), declaresOutputs);
   }
 
-  /** This only warns, because existing commands must keep running at the same price. */
+  /**
+   * Warns of ignored replica options. They are not an error, so that existing scripts still run.
+   */
   private void warnOfIgnoredReplicas() {
     if (replicas != null || alike != null) {
       say(
@@ -324,7 +327,7 @@ public final class RequestOptions {
     return job.has(ContainerFeature.SECRETS) && job.has(ContainerFeature.SERVICE_OPTIONS);
   }
 
-  /** A container at the price of the options: fixed, by the hour or by the second. */
+  /** Builds a container request with the pricing from the options: fixed, hourly or per second. */
   private JobRequest priced(ContainerJob job, Function<BigInteger, JobRequest> at) {
     String each = perSecond;
     String most = maxPrice;
@@ -484,7 +487,7 @@ public final class RequestOptions {
     HardwareWish wanted = hardware.toContainerWish(file);
     hardware.droppedNotice(file, wanted).ifPresent(this::say);
     if (HardwareOptions.lacksItsGpu(wanted, deviceClass)) {
-      // --gpus would replace the file's other conditions for the GPU.
+      // If the file describes a GPU, do not suggest --gpus, which would replace that description.
       String advice =
           HardwareOptions.lacksItsGpu(file, null) ? "Set resources.gpu.count" : "Add --gpus 1";
       say("The provider must have a GPU, but the container gets none. " + advice + " to use it.");

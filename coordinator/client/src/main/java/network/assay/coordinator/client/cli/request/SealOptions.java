@@ -28,9 +28,9 @@ final class SealOptions {
   @Mixin private AttestationOptions attestation = new AttestationOptions();
 
   /**
-   * Returns the requested sealing, or empty for none.
+   * Returns how to encrypt the input, or empty to leave it unencrypted.
    *
-   * @param attested whether a specification asks for sealing to a TEE
+   * @param attested whether the specification requires encryption to a TEE
    */
   Optional<SealWish> toWish(boolean attested) {
     if (reader != null && !reader.equals(DEVICE) && !reader.equals(ATTESTED)) {

@@ -30,7 +30,6 @@ final class AuditOptions {
               + "${DEFAULT-VALUE}.")
   private int sharePercent = AuditRule.SHARE_PERCENT;
 
-  /** Returns the runner for audited jobs, or empty without --audit. */
   Optional<AuditedJobs> toAudit(ClientOptions options, List<URI> rpc, Consumer<String> told) {
     if (!audit) {
       return Optional.empty();

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code assay job complain ORDER --rpc URL}. */
+/** {@code assay job complain ORDER}: appeals a result that does not match its commitment. */
 @Command(
     name = "complain",
     mixinStandardHelpOptions = true,

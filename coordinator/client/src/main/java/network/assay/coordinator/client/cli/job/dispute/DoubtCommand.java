@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code assay job doubt ORDER --rpc URL}. */
+/** {@code assay job doubt ORDER}: disputes one entry of a matrix product on chain. */
 @Command(
     name = "doubt",
     mixinStandardHelpOptions = true,
@@ -138,7 +138,7 @@ public final class DoubtCommand implements Callable<Integer> {
     out.put("bond", demand.bond().toString());
     out.put("challenger", demand.challenger().hex());
     out.put("answerUntilS", demand.answerUntil());
-    // The command follows an earlier demand for the same entry, even another account's.
+    // The demand may be another account's, because an existing one for this entry is reused.
     boolean isOwn = demand.challenger().equals(options.wallet().address());
     String bond =
         (isOwn ? "your" : "another account's") + " bond of " + Units.dollars(demand.bond());
