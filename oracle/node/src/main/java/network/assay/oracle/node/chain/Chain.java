@@ -106,8 +106,8 @@ public interface Chain extends ChainRecord, AutoCloseable {
   }
 
   /**
-   * Fetches the blocks between two heads, which polling skips on a chain with short block times.
-   * Makes a blocking RPC call. The list is empty if the blocks cannot be read.
+   * Fetches the blocks that polling skipped between two heads, with a blocking RPC call. Returns an
+   * empty list if, for example, the node is idle or the blocks cannot be read.
    */
   default List<Head> skipped(Head after, Head before) {
     return List.of();
@@ -139,7 +139,6 @@ public interface Chain extends ChainRecord, AutoCloseable {
 
   HealthReading health();
 
-  /** Starts following the chain and delivering its events to the listener. */
   void start(ChainListener listener);
 
   @Override

@@ -55,7 +55,6 @@ final class ChainTable {
   private static final String REMOVED = "REMOVED";
   private static final String CHALLENGE = "CHALLENGE";
 
-  /** A report that the chain has accepted, with its block number. */
   record Accepted(long block, long epoch, long seq) {}
 
   /**
@@ -146,7 +145,6 @@ final class ChainTable {
         + " ORDER BY key_a, block, log_index";
   }
 
-  /** Keys that were removed from all committees. */
   Set<Address> removedKeys(Connection tx) {
     return Set.copyOf(
         sql(tx, OF_KIND, REMOVED)
@@ -161,7 +159,6 @@ final class ChainTable {
         .list();
   }
 
-  /** Returns a job's events with their locations, oldest first. */
   List<ChainRecord.Said> said(Connection tx, long jobId) {
     return sql(tx, OF_JOB, jobId)
         .query((row, _) -> new ChainRecord.Said(event(row), place(row)))
@@ -188,7 +185,7 @@ final class ChainTable {
 
   /**
    * Returns the reports accepted after the given block, in chain order. The query appends {@code
-   * ''} to {@code kind} so that SQLite uses the index on blocks instead of the one on kinds.
+   * ''} to {@code kind} so that the database uses the index on blocks, not the one on kinds.
    */
   static List<Accepted> reportsAfter(Connection tx, long block) {
     String query =
