@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the due transactions that anyone may send, but nobody else is certain to: expiry after a
- * deadline, a retry after a device's timeout, a slash after a FRAUD verdict's challenge window, the
- * consumer's claim, and the release of a stake lock.
+ * Sends due transactions that anyone may send, but that nobody else is certain to send. Examples
+ * are a job's expiry, a retry after a device's timeout, the slashing of stake after a FRAUD
+ * verdict, and the claim of a consumer's refund.
  */
 public final class JobKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(JobKeeper.class);
@@ -43,7 +43,7 @@ public final class JobKeeper {
   /** The grace period after an unpaid order's deadline, in case its transaction is pending. */
   private static final long GIVE_UP_AFTER_S = 120;
 
-  /** A provider's agent gets this many blocks to release a lock before the keeper does. */
+  /** The blocks to wait before unlocking a job's stake, so that the agent can do it first. */
   private static final long RELEASE_AFTER_BLOCKS = 5;
 
   private static final int RELEASES_MAX = 50;
@@ -58,9 +58,6 @@ public final class JobKeeper {
   private final ReplicaAssigner replicas;
   private final ResultCallbacks callbacks;
 
-  /**
-   * @param callbackGasMax the most gas for a callback that this keeper delivers; 0 for none
-   */
   public JobKeeper(
       Database database,
       Chain chain,
@@ -137,7 +134,7 @@ public final class JobKeeper {
     }
   }
 
-  /** Returns false while a late metered job can still get a verdict. */
+  /** Returns whether an overdue job can be closed. A metered job must wait until closesAt. */
   private boolean isOver(Attempt attempt, long nowS) {
     return !JobIds.isMetered(attempt.jobId())
         || nowS > chain.metered().orElseThrow().job(attempt.jobId()).closesAt();
@@ -145,7 +142,7 @@ public final class JobKeeper {
 
   private void unpaid(Attempt attempt, long nowS) {
     Job job = job(attempt);
-    // If the consumer funded the order on chain directly, its event is still to be read.
+    // If the consumer funded the order directly on chain, just wait for its JobFunded event.
     boolean isFunded =
         job.order().lane() == PaymentMethods.PRIOR_BALANCE
             && job.payment().signature().equals(Signature.NONE);
@@ -155,7 +152,7 @@ public final class JobKeeper {
           Jobs.giveUp(tx, attempt.jobId(), "the order's deadline passed before it was opened"));
       return;
     }
-    // Every OPEN transaction failed, and the coordinator crashed before choosing another offer.
+    // Choose another offer if every OPEN transaction failed. This recovers from a crash.
     boolean refused =
         !isFunded
             && database.transaction(tx ->
@@ -167,7 +164,7 @@ public final class JobKeeper {
     }
   }
 
-  /** Expires a late funded attempt. Otherwise returns whether it still needs a node. */
+  /** Expires a funded attempt if it is overdue. Returns whether the attempt still needs a node. */
   private boolean funded(Attempt attempt, boolean late) {
     if (late) {
       enqueue(attempt, Kind.EXPIRE, expire(attempt));
@@ -280,7 +277,6 @@ public final class JobKeeper {
         && !(state == JobState.FINAL && attempt.state() == JobState.REPORTED);
   }
 
-  /** Returns the unsettled attempts, for the health check. */
   public List<Attempt> open() {
     return database.transaction(tx -> Jobs.open(tx, OPEN_MAX));
   }

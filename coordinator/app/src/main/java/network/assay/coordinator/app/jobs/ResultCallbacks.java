@@ -23,7 +23,7 @@ import network.assay.coordinator.app.store.Results;
  * else can deliver a result too, so giving up loses nothing.
  */
 final class ResultCallbacks {
-  /** The most deliveries per job. A callback that fails after its simulation wastes gas. */
+  /** The most delivery transactions per job, because each one that fails wastes gas. */
   private static final int SENT_MAX = 3;
 
   /** The delay before a rejected delivery is simulated again. Retries end after an hour. */
@@ -36,9 +36,6 @@ final class ResultCallbacks {
   private final long gasMax;
   private final Map<Long, Long> askAgainAtS = new HashMap<>();
 
-  /**
-   * @param gasMax the most gas that the coordinator pays for a callback; 0 disables delivery
-   */
   ResultCallbacks(Database database, Chain chain, long gasMax) {
     this.database = database;
     this.chain = chain;
@@ -78,7 +75,9 @@ final class ResultCallbacks {
         && nowS <= attempt.deadlineS() + GIVE_UP_AFTER_S;
   }
 
-  /** Builds the delivery's arguments. The router checks the device's roots against the verdict. */
+  /**
+   * Builds the delivery's arguments. The contract checks the result's hashes against the verdict.
+   */
   private CallbackCalls.Shown result(Attempt attempt, Job job, Shown shown) {
     Optional<WorkCommit> commit =
         shown.outcome().resultHash().isZero()

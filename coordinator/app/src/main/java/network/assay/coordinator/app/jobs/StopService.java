@@ -93,7 +93,7 @@ public final class StopService {
     return database.transaction(tx -> apply(tx, job, false));
   }
 
-  /** Stops the order and its payments, and rejects new orders of its service or cluster. */
+  /** Like {@link #stop}, but also ends billing and rejects new orders of its service or cluster. */
   public Stopped endBilling(Job job, AccountSignature signature) {
     requireSigned(job, StopRequest.endBillingText(job.orderHash()), signature);
     return database.transaction(tx -> apply(tx, job, true));

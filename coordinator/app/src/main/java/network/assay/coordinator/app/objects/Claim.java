@@ -7,10 +7,9 @@ import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.Keccak;
 
 /**
- * A request to store an object, charged to a consumer's quota.
+ * A request to store an object (a large file), charged to a consumer's quota.
  *
- * @param holder the consumer, order or job that holds the object, which determines its lifetime
- * @param consumer the account whose quota is charged
+ * @param holder the object's owner: a consumer, order or job, which determines its lifetime
  * @param bytes the size of the complete object
  */
 public record Claim(String holder, Bytes32 root, Address consumer, long bytes) {
@@ -29,12 +28,10 @@ public record Claim(String holder, Bytes32 root, Address consumer, long bytes) {
     return "consumer/" + consumer.hex();
   }
 
-  /** Returns the holder name for an order's input files. */
   public static String orderHolder(Bytes32 orderHash) {
     return "order/" + orderHash.hex();
   }
 
-  /** Returns the holder name for a job's result files. */
   public static String resultHolder(long jobId) {
     return "job/" + JobIds.text(jobId);
   }

@@ -7,7 +7,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.coordinator.app.store.Transaction;
 
-/** Records which holders keep which objects, and sums their sizes for the quotas. */
+/** Records the holders (such as an order or a job) of stored files, and sums sizes for quotas. */
 final class Holdings {
   /** The advisory lock that serialises quota checks and the deletion of unheld objects. */
   private static final long LOCK = 0x6173_7361_796f_626aL;
@@ -18,7 +18,7 @@ final class Holdings {
     var _ = tx.sql("SELECT pg_advisory_xact_lock(?)", LOCK).query((_, _) -> true).optional();
   }
 
-  /** Returns whether the object is complete, or empty if this holder does not hold it. */
+  /** Returns whether the object is fully uploaded, or empty if the holder has no such object. */
   static Optional<Boolean> whole(Transaction tx, String holder, Bytes32 root) {
     return tx.sql(
             "SELECT whole FROM holdings JOIN objects USING (root) WHERE holder=? AND root=?",
@@ -34,7 +34,7 @@ final class Holdings {
         .optional();
   }
 
-  /** Returns the bytes of a complete object that this consumer's quota already counts. */
+  /** Returns the object's size if it is complete and already in the consumer's quota, else 0. */
   static long counted(Transaction tx, Address consumer, Bytes32 root) {
     return sum(
         tx,
@@ -44,7 +44,6 @@ final class Holdings {
         root);
   }
 
-  /** Returns the total bytes that count against a consumer's quota. */
   static long ofConsumer(Transaction tx, Address consumer) {
     return sum(
         tx,
@@ -52,12 +51,12 @@ final class Holdings {
         consumer);
   }
 
-  /** Returns the bytes reserved for all consumers' volumes, and not used yet. */
+  /** Returns the unused bytes that are reserved for the storage volumes of all rentals. */
   static long reserved(Transaction tx) {
     return sum(tx, "SELECT sum(bytes)::bigint FROM reserved_space");
   }
 
-  /** Returns the bytes reserved for one consumer's volumes, and not used yet. */
+  /** Returns the unused bytes that are reserved for one consumer's rental volumes. */
   static long reserved(Transaction tx, Address consumer) {
     return sum(tx, "SELECT sum(bytes)::bigint FROM reserved_space WHERE consumer=?", consumer);
   }
@@ -79,9 +78,7 @@ final class Holdings {
     return tx.sql(sql, arguments).query(Long.class).optional().orElse(0L);
   }
 
-  /**
-   * @param keep the time until the holding expires; zero keeps it as long as its order
-   */
+  /** Records the claim. It expires after {@code keep}, or has no expiry if that is zero. */
   static void put(Transaction tx, Claim claim, Duration keep) {
     tx.sql("INSERT INTO objects(root) VALUES (?) ON CONFLICT DO NOTHING", claim.root()).update();
     tx.sql(

@@ -24,15 +24,13 @@ public interface ObjectStore extends AutoCloseable {
    */
   InputStream open(Bytes32 root, long from, long length) throws IOException;
 
-  /** Deletes the object if it exists. */
   void delete(Bytes32 root) throws IOException;
 
-  /** Returns how many more bytes the store can take. A bucket has no such limit. */
+  /** Returns how many more bytes the store can take, or Long.MAX_VALUE if it has no limit. */
   default long freeBytes() {
     return Long.MAX_VALUE;
   }
 
-  /** Describes the store in one line, for logs and error messages. */
   String describe();
 
   @Override

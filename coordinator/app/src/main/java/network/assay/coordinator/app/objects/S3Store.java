@@ -56,16 +56,10 @@ public final class S3Store implements ObjectStore {
     return "objects/" + root.hex().substring(2);
   }
 
-  /** Wraps an SDK failure in an IOException that names the bucket. */
   private IOException failed(SdkException e) {
     return new IOException(describe() + ": " + e.getMessage(), e);
   }
 
-  /**
-   * Checks that the bucket exists and is accessible.
-   *
-   * @throws IOException with the service's error message if it is not
-   */
   public void check() throws IOException {
     try {
       var _ = client.headBucket(request -> request.bucket(bucket));

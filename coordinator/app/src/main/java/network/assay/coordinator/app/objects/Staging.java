@@ -114,7 +114,6 @@ final class Staging {
     return data(name);
   }
 
-  /** Deletes the upload's data and state files. */
   void drop(Bytes32 name) throws IOException {
     Files.deleteIfExists(state(name));
     Files.deleteIfExists(data(name));

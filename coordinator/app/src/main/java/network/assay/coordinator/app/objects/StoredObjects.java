@@ -19,17 +19,17 @@ import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.Transaction;
 
 /**
- * Manages the large files of consumers and jobs. A file's size is checked before its upload, and
- * its content root before it is served. It is deleted when it has no holder left. The metadata is
- * in the database, and the content is in the {@link ObjectStore}.
+ * Manages objects: the large files of consumers and jobs. An object's size is checked before its
+ * upload, and its content hash before it is served. It is deleted once no holder (such as an order
+ * or a job) keeps it. Metadata is in the database, and content in the {@link ObjectStore}.
  */
 public final class StoredObjects implements AutoCloseable {
   /** The most bytes in one upload request. A larger object is sent in several parts. */
   public static final long PART_BYTES_MAX = 64L << 20;
 
   /**
-   * SQL for the holdings that count against quotas. A whole object counts once for a consumer,
-   * however many of its orders hold it. Unfinished uploads each take their own space.
+   * An SQL subquery for the objects that count against quotas. A complete object counts once for a
+   * consumer, however many of its orders use it. Each unfinished upload counts separately.
    */
   public static final String COUNTED =
       """
@@ -41,10 +41,10 @@ public final class StoredObjects implements AutoCloseable {
 
   private static final int DROPPED_AT_ONCE = 20;
 
-  /** Each shared part costs an object and a row, so smaller ones wait for more bytes. */
+  /** The fewest bytes copied to other replicas at once. Each copy costs an object and a row. */
   private static final int SHARED_PART_BYTES_MIN = 1 << 20;
 
-  /** The lifetime of an idle local copy, whose upload another replica may have finished. */
+  /** How long an idle partial upload stays on local disk. Another replica may have finished it. */
   private static final Duration LOCAL_COPY_AGE_MAX = Duration.ofMinutes(30);
 
   private final Database database;
@@ -62,9 +62,8 @@ public final class StoredObjects implements AutoCloseable {
    *
    * @param bytesMax the limit for the whole store; uploads without an order may use half of it
    * @param consumerBytesMax the limit for one consumer's inputs and results
-   * @param objectBytesMax the limit for one object
    * @param keepUnordered how long an upload is kept if no order uses it
-   * @param volumeBytesPerDollar how far a dollar of rent lets a rental's volume grow
+   * @param volumeBytesPerDollar the storage that a rental may use per dollar paid
    */
   public record Limits(
       long bytesMax,
@@ -92,15 +91,17 @@ public final class StoredObjects implements AutoCloseable {
     Holdings.lock(tx);
   }
 
-  /**
-   * @param folder the folder for incomplete uploads
-   */
   public StoredObjects(Database database, ObjectStore store, Path folder, Limits limits)
       throws IOException {
     this(database, store, folder, limits, false);
   }
 
-  /** With {@code sharesParts}, other replicas can continue an upload, at the cost of a copy. */
+  /**
+   * Creates the manager.
+   *
+   * @param folder the folder for incomplete uploads
+   * @param sharesParts whether those are copied to the store, so that any replica can resume them
+   */
   public StoredObjects(
       Database database, ObjectStore store, Path folder, Limits limits, boolean sharesParts)
       throws IOException {
@@ -189,7 +190,8 @@ public final class StoredObjects implements AutoCloseable {
     if (!sharesParts) {
       return local;
     }
-    // A much longer local copy belongs to an upload that another replica has discarded.
+    // Ignore a local file that is far ahead of the shared parts: another replica has discarded that
+    // upload.
     long shared = parts.received(name);
     return local > shared && local - shared < SHARED_PART_BYTES_MIN ? local : shared;
   }
@@ -285,7 +287,7 @@ public final class StoredObjects implements AutoCloseable {
     parts.drop(claim.stagingName());
   }
 
-  /** A new file in the folder of unfinished uploads, for {@link #keep}. */
+  /** Creates an empty temporary file, for the caller to fill and pass to {@link #keep}. */
   public Path newUpload() throws IOException {
     return Files.createTempFile(folder, "upload-", "");
   }
@@ -299,7 +301,7 @@ public final class StoredObjects implements AutoCloseable {
     database.run(tx -> {
       Holdings.lock(tx);
       admission.accept(tx);
-      // Record the holding first, so that the object expires even if storing it fails.
+      // Record the claim first, so that the object expires even if storing it fails.
       Holdings.put(tx, claim, limits.keepUnordered());
     });
     store.put(claim.root(), file);
@@ -332,8 +334,8 @@ public final class StoredObjects implements AutoCloseable {
   }
 
   /**
-   * Keeps a registrar's upload permanently, as the model file with this hash. It still counts
-   * against the registrar's quota.
+   * Keeps an upload permanently as the model file with this SHA-256. The file still counts against
+   * the quota of {@code registrar}, the account that uploaded it.
    */
   public void publish(Address registrar, Bytes32 root, String sha256) throws IOException {
     long length = bytes(Claim.consumerHolder(registrar), root);
@@ -374,12 +376,11 @@ public final class StoredObjects implements AutoCloseable {
     }
   }
 
-  /** Releases all objects of this holder, in the caller's transaction. */
   public static void release(Transaction tx, String holder) {
     Holdings.release(tx, holder);
   }
 
-  /** Removes expired holdings, and deletes a batch of the objects that have no holder. */
+  /** Removes expired claims, and deletes a batch of the objects that have no holder. */
   public void sweep() {
     database.run(tx -> {
       Holdings.lock(tx);

@@ -2,9 +2,8 @@ package network.assay.coordinator.app.orders;
 
 import network.assay.contracts.protocol.Address;
 
-/** The connected agents, which can be asked to sign an Accept before a job is on chain. */
+/** The connected agents, which can be asked to accept a job before it is on chain. */
 public interface Agents {
-  /** An implementation with no connected agents. */
   Agents NONE =
       new Agents() {
         @Override
@@ -16,10 +15,9 @@ public interface Agents {
         public void ask(long jobId) {}
       };
 
-  /** Returns whether the device's agent is connected now. */
   boolean isConnected(Address device);
 
-  /** Asks the attempt's device for its Accept. A missing response delays the job only briefly. */
+  /** Asks the job's device to sign an Accept. A missing response delays the job only briefly. */
   void ask(long jobId);
 
   /** Returns whether the agent can be asked about a metered job, here or through a replica. */

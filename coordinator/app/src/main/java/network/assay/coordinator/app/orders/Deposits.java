@@ -39,8 +39,8 @@ public final class Deposits {
   }
 
   /**
-   * Returns the most that an unopened order can pay: its amount, capped by the balance of its
-   * deposit address if it uses one. The market takes only the job's price from that address.
+   * Returns the most that an order not yet on chain can pay: its amount, capped by the balance of
+   * its deposit address if it uses one. The market takes only the job's price from that address.
    */
   public static BigInteger payable(Chain chain, Job job) {
     Order order = job.order();

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovers from agents the job data that a lost database held and the chain does not: the
- * specification, the input and the offer's signature. The job can then get its receipt.
+ * Recovers job data from agents after a database loss: the specification, the input and the offer's
+ * signature. The chain does not store these, and the job's receipt needs them.
  */
 public final class JobContentRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(JobContentRecovery.class);

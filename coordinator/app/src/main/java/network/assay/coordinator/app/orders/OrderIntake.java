@@ -59,7 +59,7 @@ public final class OrderIntake {
   /** The most retries with another offer. Each costs a simulated call on the chain. */
   private static final int OFFERS_TRIED_MAX = 3;
 
-  /** How long an order waits for its device's Accept. An early Accept saves a transaction. */
+  /** How long an order waits for its device's signed Accept, which saves a separate transaction. */
   public static final Duration ACCEPT_WAIT = Duration.ofMillis(2_500);
 
   /** The wait for a metered job's Accept, without which the job cannot be opened. */
@@ -77,9 +77,8 @@ public final class OrderIntake {
   private final Agents agents;
   private final Storage storage;
 
-  /** Reserves the space that an order asks for. */
+  /** Reserves the disk space that a rental's order asks for. */
   public interface Storage {
-    /** An implementation that admits every order and reserves nothing. */
     Storage NONE = new Storage() {};
 
     /** Reserves the job's space, or throws {@link RefusedException} if there is too little. */
@@ -94,9 +93,6 @@ public final class OrderIntake {
     this(database, chain, offerService, clockMs, wake, Agents.NONE, Storage.NONE);
   }
 
-  /**
-   * @param agents the agents that can be asked for an Accept before the order is on chain
-   */
   public OrderIntake(
       Database database,
       Chain chain,
@@ -160,12 +156,13 @@ public final class OrderIntake {
                 spec.replicas().isPresent()
                     ? fund(s, orderHash, spec.replicas().get(), nowS)
                     : placeWithStorage(s, orderHash, spec, nowS, payable));
-    // A stop may have arrived meanwhile. The rejected order then gets no voucher and is refunded.
+    // The consumer may have stopped the order's service or cluster meanwhile. The order is then
+    // rejected, so the consumer pays for no usage and the escrow is refunded.
     requireNotEnded(s.order().consumer(), spec);
     return taken;
   }
 
-  /** Takes the order with its gas reserved, which an x402 payment has already done. */
+  /** Reserves the order's gas unless an x402 payment already did, and then runs {@code take}. */
   private Taken withGas(Submission s, Bytes32 orderHash, Supplier<Taken> take) {
     new OrderGas(chain, s.order(), orderHash, s.payment().validBefore()).reserve(orderHash.hex());
     try {
@@ -188,8 +185,8 @@ public final class OrderIntake {
   }
 
   /**
-   * Accepts an order that its consumer has already funded on chain. It waits for a node in the
-   * keeper's queue, like a retry after a device's timeout.
+   * Accepts an order that its consumer has already funded on chain. The order then waits in the
+   * queue until a node is free.
    */
   private Taken takeFunded(Submission s, Bytes32 orderHash) {
     JobSpec _ = OrderRules.content(s);
@@ -220,7 +217,10 @@ public final class OrderIntake {
     return new Taken(orderHash, job.jobId(), fresh);
   }
 
-  /** Funds one replica of a replicated job. Devices are drawn once all replicas are funded. */
+  /**
+   * Funds one copy of a job that several providers run. Their devices are chosen at random once all
+   * copies are funded.
+   */
   private Taken fund(Submission s, Bytes32 orderHash, Replicas replicas, long nowS) {
     ReplicaGroup group = ReplicaGroup.of(s.order(), replicas, chain.deployment().marketDomain());
     if (group.draw(Bytes32.ZERO).size() < replicas.count()) {
@@ -303,7 +303,7 @@ public final class OrderIntake {
     }
   }
 
-  /** Signals that the simulated opening with this offer reverted. Nothing is stored yet. */
+  /** Signals that the simulated open call with this offer reverted. Nothing is stored yet. */
   private static final class WouldRevert extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private final transient Standing offer;

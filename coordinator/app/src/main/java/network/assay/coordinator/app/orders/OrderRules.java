@@ -23,7 +23,7 @@ import network.assay.coordinator.match.HardwareAsk;
 
 /** The checks of a submitted order that need neither the chain nor the database. */
 public final class OrderRules {
-  /** The time to leave before the order's and the payment's deadlines for mining. */
+  /** The minimum time left before the order's and the payment's deadlines, to allow for mining. */
   private static final long MARGIN_BLOCKS = 2;
 
   private static final long MARGIN_MIN_S = 5;
@@ -50,7 +50,7 @@ public final class OrderRules {
     return spec;
   }
 
-  /** Checks that the specification and the input match the order, and parses the former. */
+  /** Checks that the specification and the input match the order, and returns the specification. */
   static JobSpec content(Submission s) {
     Bytes32 specHash = JobSpec.hash(s.spec());
     if (!specHash.equals(s.order().specHash())) {
@@ -94,7 +94,6 @@ public final class OrderRules {
     return spec;
   }
 
-  /** Throws if the admission rules returned a refusal. */
   public static void admit(Optional<Refusal> refusal) {
     if (refusal.isPresent()) {
       throw malformed(refusal.get().reason(), refusal.get().message());
@@ -122,7 +121,7 @@ public final class OrderRules {
     }
   }
 
-  /** Checks that the job can be paid in this unit. Only containers are paid by the second. */
+  /** Checks that the job allows this pricing unit. Only containers are paid by the second. */
   static void sold(JobSpec spec, int unit) {
     admit(AdmissionRules.checkPayment(spec, unit));
     if (unit != Offer.FIXED && spec.container().isEmpty()) {

@@ -18,7 +18,7 @@ import network.assay.contracts.protocol.payment.PaymentMethods;
 import network.assay.contracts.protocol.payment.Permit;
 import network.assay.coordinator.app.chain.Chain;
 
-/** Validates an order's payment according to its lane; see docs/PROTOCOL.md §11. */
+/** Validates an order's payment according to its method ("lane"); see docs/PROTOCOL.md §11. */
 final class PaymentRules {
   private PaymentRules() {}
 
@@ -63,7 +63,10 @@ final class PaymentRules {
     }
   }
 
-  /** A deposit must not be refundable before the deadline, or it could be withdrawn first. */
+  /**
+   * Checks a deposit's terms. It must not be refundable before the order's deadline, or the payer
+   * could withdraw it before the job opens.
+   */
   private static void deposit(Order order, Payment payment) {
     if (payment.validAfter() != 0
         || payment.validBefore() < order.orderDeadline()
@@ -110,7 +113,7 @@ final class PaymentRules {
     chain.signatures().requireCanAccept(order, payment.signed());
   }
 
-  /** Requires a signature of the consumer's key. Contract wallets use lane 1 or fund directly. */
+  /** Requires an ECDSA signature by the consumer, which a contract wallet cannot provide. */
   private static void signed(Order order, Bytes32 digest, Payment payment, String what) {
     Optional<Address> signer = Secp256k1.recover(digest, Signature.of(payment.signed().toArray()));
     if (!signer.equals(Optional.of(order.consumer()))) {
@@ -121,7 +124,7 @@ final class PaymentRules {
     }
   }
 
-  /** Requires a valid permit, or enough allowance in case someone already submitted it. */
+  /** Requires a valid EIP-2612 permit, or enough token allowance if the permit was already used. */
   private static void permitted(Order order, Payment payment, Chain chain) {
     Deployment at = chain.deployment();
     Optional<BigInteger> nonce = chain.permitNonce(order.consumer());

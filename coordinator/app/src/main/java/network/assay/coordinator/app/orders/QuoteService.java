@@ -33,14 +33,17 @@ import network.assay.coordinator.match.Placement;
 import network.assay.coordinator.match.Request;
 
 /**
- * Quotes a job's price and holds its capacity for a minute. A hold ends earlier if a paid order
- * finds no other capacity, so that free quotes cannot block the market.
+ * Quotes a job's price, and reserves capacity for the job for a minute. This reservation, called a
+ * hold, ends earlier if a paid order finds no other capacity, so that free quotes cannot block the
+ * market.
  */
 public final class QuoteService {
   /** A quote's lifetime, which gives a user time to read and sign it. */
   public static final long VALID_S = 60;
 
-  /** A provider list's lifetime. It is longer, as the user signs once for each replica. */
+  /**
+   * The lifetime of the provider list for a replicated job. The user must sign once per replica.
+   */
   private static final long LISTED_S = 180;
 
   private static final int ATTEMPTS = 2;
@@ -49,10 +52,10 @@ public final class QuoteService {
   /** Extra time to pull an image, which does not count towards the container's time limit. */
   private static final long STAGING_S = 900;
 
-  /** The longest that an agent waits for a model to leave a job's GPUs. */
+  /** The longest that an agent waits for an inference model to unload from a job's GPUs. */
   private static final long VACATING_S = 300;
 
-  // The minimum windows. Agents decline a run window under 10 blocks, and a report window under 4.
+  // An order's minimum time windows, in blocks. Agents decline windows that are too short.
   private static final long ORDER_BLOCKS = 10;
   private static final long ACCEPT_BLOCKS = 4;
   private static final long RUN_BLOCKS = 12;
@@ -67,11 +70,6 @@ public final class QuoteService {
   /** The default time windows of a quoted Order, in seconds of chain time. */
   public record Windows(long orderS, long acceptS, long runS, long reportS) {}
 
-  /**
-   * Creates the service.
-   *
-   * @param sign signs a digest with the matcher's key
-   */
   public QuoteService(
       Chain chain, OfferService offerService, Windows windows, Function<Bytes32, Signature> sign) {
     this.chain = chain;
@@ -117,7 +115,7 @@ public final class QuoteService {
     return quote(ask, Optional.of(holder));
   }
 
-  /** Quotes a matching offer, and holds its capacity only if there is a holder. */
+  /** Quotes a matching offer, and reserves its capacity only if {@code holder} is present. */
   public Quoted quote(Ask ask, Optional<String> holder) {
     chain.requireGas();
     JobSpec spec = JobSpec.parse(ask.spec());
@@ -156,8 +154,8 @@ public final class QuoteService {
   }
 
   /**
-   * A specification that lists the providers from which replicas are drawn, and the Order template
-   * for one replica. The consumer sets consumer, resultKey and salt.
+   * The quote for a replicated job: its specification, which lists the candidate providers, and the
+   * Order template for one replica. The consumer sets consumer, resultKey and salt.
    */
   public record Listed(byte[] spec, Order order, long nowS) {}
 
@@ -299,7 +297,7 @@ public final class QuoteService {
 
   /** Returns a container's time limit plus a margin for the job's other steps, or else 0. */
   private long neededS(JobSpec spec) {
-    // An agent stops a paid-on-delivery container one margin early, so it needs two.
+    // If the job is paid on delivery, the agent stops it one margin early, so add a second.
     int margins = spec.has(ContainerFeature.PAID_ON_DELIVERY) ? 2 : 1;
     return spec.container()
         .map(job -> job.limits().timeS() + margins * atLeast(RUN_BLOCKS, OVERHEAD_S))

@@ -14,11 +14,11 @@ import network.assay.coordinator.match.HardwareAsk;
  * An order as a consumer submits it, with its content and payment.
  *
  * @param spec the specification's exact bytes, which hash to order.specHash
- * @param payment the payment in its lane's format; its signature is {@link Signature#NONE} for
- *     {@link #funded} orders and for deposits
+ * @param payment the payment, in the format of the order's payment method; its signature is {@link
+ *     Signature#NONE} for {@link #funded} orders and for deposits
  * @param hardware the requirements for every attempt's node; they are not part of the Order, so
  *     only the coordinator enforces them
- * @param quote the digest of the quote whose hold the order uses; zero for none
+ * @param quote the digest of the quote that reserved capacity for the order; zero for none
  * @param unit {@code Offer.FIXED}, or {@code Offer.RATE} if the order's amount is a budget and its
  *     priceMax is per second
  */
@@ -32,7 +32,6 @@ public record Submission(
     int unit,
     Optional<Backups.Backup> backup) {
 
-  /** A submission without a backup of its secrets. */
   public Submission(
       byte[] spec,
       byte[] input,
@@ -44,7 +43,6 @@ public record Submission(
     this(spec, input, order, payment, quote, hardware, unit, Optional.empty());
   }
 
-  /** Creates a fixed-price submission without a quote or hardware requirements. */
   public Submission(byte[] spec, byte[] input, Order order, Payment payment) {
     this(spec, input, order, payment, Bytes32.ZERO, HardwareAsk.ANY, 0);
   }
@@ -63,7 +61,7 @@ public record Submission(
     return payment.signed().equals(AccountSignature.NONE) && !isDeposit();
   }
 
-  /** Whether the order is paid through its deposit address, refundable after validBefore. */
+  /** Whether the order is paid by a transfer to its deposit address. */
   boolean isDeposit() {
     return order.lane() == PaymentMethods.DEPOSIT;
   }

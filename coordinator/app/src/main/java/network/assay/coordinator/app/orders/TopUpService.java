@@ -72,7 +72,7 @@ public final class TopUpService {
     take(job, asked, Relay.TOP_UP);
   }
 
-  /** Queues a top-up, which counts as {@code relay} against the wallet's gas allowance. */
+  /** Queues a top-up. {@code relay} is the type of call to charge to the wallet's gas quota. */
   public void take(Job job, Asked asked, Relay relay) {
     long jobId = job.jobId();
     JobState state = database.transaction(tx -> Jobs.attempt(tx, jobId)).orElseThrow().state();
@@ -95,7 +95,10 @@ public final class TopUpService {
     wake.run();
   }
 
-  /** Derives a unique key. A contract wallet's signatures may share a prefix, so are hashed. */
+  /**
+   * Derives a unique outbox key from the start of the payment's signature. A contract wallet's
+   * signatures may all start alike, so they are hashed first.
+   */
   private static String key(TopUp topUp, Payment payment) {
     String unique =
         payment.wallet().isEmpty()
