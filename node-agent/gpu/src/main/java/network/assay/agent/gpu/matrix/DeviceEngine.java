@@ -20,7 +20,7 @@ import network.assay.contracts.protocol.work.OperandGenerator.Matrix;
 
 /** Runs matrix rounds and memory fills on a GPU. Only each round's 32-byte root is copied back. */
 public final class DeviceEngine implements MatrixEngine {
-  /** The ids of the two input matrices, used to derive the keys that generate their rows. */
+  /** The ids of the two input matrices. The key that generates a row depends on this id. */
   private static final int A = 0;
 
   private static final int B_TRANSPOSED = 1;
