@@ -22,7 +22,6 @@ public final class BoundedHttp implements AutoCloseable {
   private final Duration timeout;
   private final int bytesMax;
 
-  /** Creates a client with a total timeout per request and a size limit per response body. */
   public BoundedHttp(Duration timeout, int bytesMax) {
     this.client =
         HttpClient.newBuilder()
@@ -39,7 +38,6 @@ public final class BoundedHttp implements AutoCloseable {
     }
   }
 
-  /** An immutable response body. */
   public static final class Body {
     private final byte[] bytes;
 

@@ -34,7 +34,6 @@ public final class FollowedSetting<T> {
     this.taker = taker;
   }
 
-  /** Reads the source once and applies a changed value. */
   public void refresh() {
     try {
       T now = source.get();

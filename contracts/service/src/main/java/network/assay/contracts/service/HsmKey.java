@@ -41,7 +41,8 @@ public final class HsmKey implements EcdsaSigner {
   private static final int SIGNATURE_BYTES = 64;
 
   static {
-    StaticLogger.setLogger(new HsmLog()); // The PKCS#11 wrapper logs when it opens a library.
+    // Install our logger first, because the PKCS#11 wrapper logs as soon as it opens a library.
+    StaticLogger.setLogger(new HsmLog());
   }
 
   /**

@@ -86,7 +86,10 @@ public record InstalledPostgres(Path programs, int version) {
         .map(Path::of);
   }
 
-  /** Lists the packages' bin directories, newest first. Their parents are named by version. */
+  /**
+   * Lists the bin directories of the PostgreSQL versions that system packages installed. Within
+   * each install location, the newest version comes first.
+   */
   private static Stream<Path> inPackages() {
     return PACKAGES.stream()
         .flatMap(root ->
@@ -97,7 +100,7 @@ public record InstalledPostgres(Path programs, int version) {
                 .map(name -> Path.of(root, name, "bin")));
   }
 
-  /** Inspects a directory, following a symbolic link to the actual installation. */
+  /** Returns the installation whose postgres program is in, or linked from, this directory. */
   private static Optional<InstalledPostgres> in(Path folder) {
     try {
       Path programs = folder.resolve("postgres").toRealPath().getParent();

@@ -40,10 +40,10 @@ public final class Json {
   /** The nesting limit. Our own documents are far less deeply nested. */
   private static final int DEPTH_MAX = 32;
 
-  /** The size limit of a document. Evidence is sent as binary, so it need not fit. */
+  /** The size limit of a JSON document. Job evidence is binary, so this limit does not apply. */
   private static final int TEXT_CHARS_MAX = 4 << 20;
 
-  /** 2^256 has 78 digits. */
+  /** The length limit of a number. The largest 256-bit value has 78 decimal digits. */
   private static final int NUMBER_CHARS_MAX = 78;
 
   private static final JsonMapper MAPPER =
@@ -102,7 +102,6 @@ public final class Json {
     return MAPPER.writeValueAsString(value);
   }
 
-  /** Serializes a value as indented JSON with a final newline. */
   public static String writePretty(Object value) {
     return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(value) + "\n";
   }

@@ -109,7 +109,6 @@ public final class KeyFiles {
     }
   }
 
-  /** Loads the key, or generates it if the file does not exist. */
   public static Secp256k1.PrivateKey loadOrGenerate(Path file, Optional<String> password) {
     return Files.exists(file) ? load(file, password) : generate(file, password);
   }

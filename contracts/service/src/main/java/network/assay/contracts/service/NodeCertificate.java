@@ -155,7 +155,6 @@ public final class NodeCertificate {
     return text.toString();
   }
 
-  /** SHA-256 of this certificate's SubjectPublicKeyInfo. */
   public Bytes32 pin() {
     return pinOf(certificate.getPublicKey());
   }

@@ -47,7 +47,6 @@ public final class SigningKeys {
     return text.contains("\"web3signer\"") || text.contains("\"pkcs11\"");
   }
 
-  /** Opens the key, or generates one if the file does not exist. */
   public static EcdsaSigner openOrGenerate(Path file, Optional<String> password) {
     return Files.exists(file)
         ? open(file, password)

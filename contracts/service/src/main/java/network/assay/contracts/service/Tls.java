@@ -19,8 +19,8 @@ import javax.net.ssl.SSLException;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * TLS 1.3 between our nodes, with keys pinned on both sides. For {@code
- * NettyServerBuilder.sslContext} and {@code NettyChannelBuilder.sslContext} of grpc-netty-shaded.
+ * Builds gRPC's TLS 1.3 contexts for connections to and between our nodes. A peer is identified by
+ * its pin, the hash of its public key. The contexts are for grpc-netty-shaded.
  */
 public final class Tls {
   private static final String PROTOCOL = "TLSv1.3";
@@ -84,8 +84,8 @@ public final class Tls {
   private static KeyManagerFactory keyManagers(NodeCertificate own) {
     char[] password = "assay".toCharArray();
     try {
-      // Re-create the key as "EC" to match its certificate. Bouncy Castle names the algorithm of a
-      // key from a file "ECDSA".
+      // Java's key store needs the algorithm name "EC", as in the certificate. Bouncy Castle names
+      // it "ECDSA" for a key read from a file, so convert the key.
       PrivateKey key =
           KeyFactory.getInstance("EC")
               .generatePrivate(new PKCS8EncodedKeySpec(own.key().getEncoded()));

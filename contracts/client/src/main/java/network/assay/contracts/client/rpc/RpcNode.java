@@ -39,9 +39,9 @@ public final class RpcNode implements AutoCloseable {
 
   RpcNode(URI configured, RpcConfig config) {
     this.trusted = RpcConfig.isTrusted(configured);
-    // Remove the fragment, which a WebSocket URL must not have. Also remove a second URL after a
-    // comma, as the init command of 0.6.0 and earlier stored it: the first endpoint must not see
-    // the second endpoint's API key.
+    // Remove the fragment, which a WebSocket URL must not have. The init command of 0.6.0 and
+    // earlier could also store two URLs joined by a comma. Remove the second URL, so that the first
+    // endpoint does not see its API key.
     URI url = URI.create(configured.toString().replaceFirst("(#|,\\w+://).*", ""));
     this.name = EndpointList.name(url);
     boolean isSocket = url.getScheme().startsWith("ws");
@@ -80,7 +80,10 @@ public final class RpcNode implements AutoCloseable {
     return head;
   }
 
-  /** Fails if the node lacks this block. Some nodes would answer a log query with no logs. */
+  /**
+   * Throws if the node has not reached this block. Without this check, some nodes would answer a
+   * log query for the block with an empty list instead of an error.
+   */
   void requireBlock(long number) {
     if (knownHead < number && headNumber() < number) {
       throw new RpcException.Unavailable(name + " is behind block " + number, null);
@@ -99,7 +102,6 @@ public final class RpcNode implements AutoCloseable {
     return pace;
   }
 
-  /** Returns the header at this height, or empty if the node has no such block. */
   public Optional<BlockHeader> header(long number) {
     Optional<BlockHeader> header =
         callOptional(
@@ -108,7 +110,6 @@ public final class RpcNode implements AutoCloseable {
     return header;
   }
 
-  /** Returns the header with this hash, or empty if the node does not know the block. */
   public Optional<BlockHeader> header(String blockHash) {
     return callOptional("eth_getBlockByHash", List.of(blockHash, false), Answers::header);
   }

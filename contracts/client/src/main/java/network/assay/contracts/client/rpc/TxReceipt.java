@@ -24,7 +24,7 @@ public record TxReceipt(
     logs = List.copyOf(logs);
   }
 
-  /** What the transaction cost its sender besides its value, in wei. */
+  /** The gas fee that the sender paid, in wei. */
   public BigInteger feeWei() {
     return effectiveGasPrice.multiply(BigInteger.valueOf(gasUsed));
   }

@@ -35,7 +35,7 @@ final class Broadcaster {
   /** The number of transactions per sender that any node's pool accepts. This is Reth's limit. */
   private static final int POOL_SLOTS_MIN = 16;
 
-  /** The state of the attempt that is currently being broadcast for one nonce. */
+  /** The transaction that is currently broadcast for one nonce, and how the nodes responded. */
   private static final class Bid {
     final long sinceMs = System.currentTimeMillis();
     Attempt attempt;
@@ -58,7 +58,8 @@ final class Broadcaster {
       if (refusal == null || refusal instanceof RpcException.Unavailable) {
         return reachedNode;
       }
-      // On a rollup, a balance that covers the gas can still be too low for the data fee.
+      // A higher fee cannot fix an "insufficient funds" error. On a rollup, that error can occur
+      // even if the balance covers the gas, because there is also a data fee.
       return !wasRefusedWith("funds")
           && Stream.of("price", "fee", "tip", "replacement", "full").anyMatch(this::wasRefusedWith);
     }
@@ -79,7 +80,7 @@ final class Broadcaster {
   /** The current bid for each nonce. Empty after a restart, so every transaction is resent. */
   private final Map<Long, Bid> bids = new HashMap<>();
 
-  /** When an endpoint's recovery was last handled. Earlier broadcasts may have been lost. */
+  /** When all transactions were last marked for resending because an endpoint had recovered. */
   private long returnedAtNanos = System.nanoTime();
 
   private long returnsSeen;
@@ -146,7 +147,6 @@ final class Broadcaster {
     }
   }
 
-  /** Gives a queued intent its nonce, and sends it. */
   void launch(TxIntent intent, long nonce, long gas, Fees fees, View view) {
     Attempt attempt = sign(intent, nonce, gas, fees);
     journal.launch(intent.id(), nonce, gas, attempt);
@@ -158,8 +158,9 @@ final class Broadcaster {
   }
 
   /**
-   * Records a bid and its cost. If a node rejects a transaction that has at least POOL_SLOTS_MIN
-   * unmined ones before it, the pool is assumed to be full, because error messages vary by node.
+   * Records a bid and adds its cost to the total. If a node rejects a transaction that has at least
+   * POOL_SLOTS_MIN unmined ones before it, the node's pool is assumed to be full. The error message
+   * is not used for this, because it varies by node.
    */
   private void track(long nonce, Bid bid, BigInteger costWei, View view) {
     bids.put(nonce, bid);
@@ -172,8 +173,9 @@ final class Broadcaster {
   }
 
   /**
-   * Broadcasts the cheapest attempt, because earlier fee increases do not reflect current prices.
-   * Falls back to the most expensive attempt if a node rejects that as an underpriced replacement.
+   * Restarts a transaction at its lowest fee, because earlier fee increases do not reflect current
+   * prices. If a node rejects it as an underpriced replacement, the returned bid tracks the attempt
+   * with the highest fee instead.
    */
   private Bid startOver(JournalEntry entry, View view) {
     Bid bid = send(new Bid(cheapestAttempt(entry, view)));
@@ -186,8 +188,9 @@ final class Broadcaster {
   }
 
   /**
-   * Returns the attempt with the lowest fee. If the market fee is below half of that fee, returns
-   * an attempt at the market fee instead. The threshold limits how many attempts are signed.
+   * Returns the signed attempt with the lowest fee. If the market fee is below half of that fee,
+   * returns an attempt at the market fee instead. Ignoring smaller drops limits how many attempts
+   * are signed.
    */
   private Attempt cheapestAttempt(JournalEntry entry, View view) {
     Attempt cheapest = Collections.min(entry.attempts(), BY_FEE);
@@ -263,7 +266,7 @@ final class Broadcaster {
     return next;
   }
 
-  /** The bid's fees, or those of the replacement that the base fee requires. */
+  /** Returns the bid's fees, raised within the fee cap if they are below the current base fee. */
   private Fees neededFees(Bid bid, View view) {
     Fees fees = bid.attempt.fees();
     return lacksBaseFee(bid, view)
@@ -305,7 +308,8 @@ final class Broadcaster {
     bid.refusal = rpc.broadcast(bid.attempt.raw()).orElse(null);
     bid.reachedNode |= !(bid.refusal instanceof RpcException.Unavailable);
     if (bid.wasRefusedWith("nonce too low")) {
-      bid.refusal = null; // The nonce has been used. The next round finds out by which transaction.
+      // The nonce is already mined. The next round finds out which transaction used it.
+      bid.refusal = null;
     }
     if (bid.refusal != null) {
       LOG.warn("transaction {} was not taken: {}", bid.attempt.hash(), bid.refusal.getMessage());

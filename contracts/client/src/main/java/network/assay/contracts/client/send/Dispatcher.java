@@ -63,8 +63,8 @@ final class Dispatcher {
   }
 
   /**
-   * Runs one round of sending, and returns the number of transactions in flight. The round loads
-   * those transactions only once, because one that carries an oracle report can take 200 kB.
+   * Runs one round of sending, and returns the number of transactions in flight. They are read from
+   * the journal only once per round, because a transaction with an oracle report can be 200 kB.
    */
   int run(View view) {
     trouble = null;

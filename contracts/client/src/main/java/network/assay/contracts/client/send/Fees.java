@@ -40,7 +40,6 @@ public record Fees(BigInteger priority, BigInteger max) {
     return Optional.of(new Fees(priorityNext, maxNext));
   }
 
-  /** Adds 12.5 %, rounded up, and at least 1 wei. */
   private static BigInteger raised(BigInteger fee) {
     return fee.add(fee.add(SEVEN).shiftRight(3).max(BigInteger.ONE));
   }

@@ -33,7 +33,6 @@ record JournalEntry(
     DISPLACED
   }
 
-  /** One signed transaction. */
   record Attempt(String hash, String raw, Fees fees, long signedAtMs) {}
 
   record Mined(String hash, long blockNumber, String blockHash, boolean succeeded) {}

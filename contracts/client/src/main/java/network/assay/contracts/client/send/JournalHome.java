@@ -5,17 +5,18 @@ import network.assay.contracts.client.store.Store;
 import network.assay.contracts.client.store.Transactions;
 
 /**
- * The storage of one key's journal, with the lease that decides which process assigns nonces.
+ * The storage of one key's transaction journal, with the lease that decides which process assigns
+ * nonces.
  *
- * <p>A file belongs to one process, which always holds the lease. With a database, several
- * processes share the key. Each may add intents and read outcomes, but only the lease holder
- * assigns nonces and signs. Safety depends only on {@code holder}: its database transactions must
- * fail once the lease is lost. {@code holds} merely avoids useless attempts.
+ * <p>A journal in a file belongs to one process, which always holds the lease. A journal in a
+ * database can be shared by several processes. Each may add intents (transaction requests) and read
+ * outcomes, but only the lease holder assigns nonces and signs.
  *
- * @param name the journal's name in messages
- * @param anybody database transactions for reading and for adding intents
- * @param holder database transactions for all work on nonces; they fail without the lease
- * @param holds whether this process believes that it holds the lease
+ * @param anybody runs database transactions for reading and for adding intents
+ * @param holder runs database transactions for all work on nonces. Safety requires that they fail
+ *     once the lease is lost.
+ * @param holds whether this process believes that it holds the lease. This merely avoids useless
+ *     attempts.
  */
 public record JournalHome(
     String name, Transactions anybody, Transactions holder, BooleanSupplier holds) {

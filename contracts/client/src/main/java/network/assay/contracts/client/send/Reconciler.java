@@ -37,7 +37,7 @@ final class Reconciler {
   private final SenderConfig config;
   private final RevertReasons reasons;
 
-  /** The head's hash when mined entries were last checked. A newly mined entry clears it. */
+  /** The latest block's hash at the last check of mined transactions. Empty forces a check. */
   private String checkedHead = "";
 
   /**
@@ -62,7 +62,6 @@ final class Reconciler {
   /** One endpoint's head block number and base fee, and the account's nonce at that block. */
   record View(long head, BigInteger baseFee, long nonce) {}
 
-  /** Reconciles the journal once against the given endpoint. */
   View run(RpcNode node) {
     BlockHeader head = node.head();
     long nonce = node.nonceLatest(sender.hex());
@@ -81,7 +80,8 @@ final class Reconciler {
     if (head.hash().equals(checkedHead)) {
       return;
     }
-    // A child of the checked head implies no reorg, so recheck only entries that become final.
+    // If the new head directly follows the last checked head, there was no reorg. Then check only
+    // the transactions that are about to become final.
     boolean isChild = head.parentHash().equals(checkedHead);
     List<InBlock> mined =
         journal.mined().stream()
@@ -90,8 +90,8 @@ final class Reconciler {
     Map<Long, String> hashes = hashes(node, mined, head);
     for (InBlock at : mined) {
       if (!at.hash().equals(hashes.get(at.number()))) {
-        // The block is gone, or the endpoint lags. In the latter case the next round finds the
-        // transaction again, and resending it is harmless.
+        // Either a reorg removed the block, or the endpoint lags. If it lags, the next round finds
+        // the transaction again, and resending it is harmless.
         LOG.warn("{}: block {} with its transaction was reorganised away", at.id(), at.number());
         journal.unmined(at.id());
       } else if (head.number() - at.number() >= finalityBlocks()) {

@@ -26,16 +26,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends one key's transactions so that each intent executes at most once, despite crashes, dropped
- * transactions, rising fees and reorgs.
+ * Sends one key's transactions so that each intent (transaction request) executes at most once,
+ * despite crashes, dropped transactions, rising fees and reorgs.
  *
  * <p>The journal prevents duplicates: intents and nonces map one to one, and a signed transaction
  * is stored before any node sees it. After a restart, the sender searches the chain for all
  * attempts of each intent, and rebroadcasts those that were not mined.
  *
- * <p>Safety needs no further assumption. Sending stalls if no endpoint responds, the balance is
- * empty, or the base fee stays above the cap. If another program uses the same key, an intent may
- * end as {@link TxOutcome.Displaced}.
+ * <p>Sending stalls if no endpoint responds, the balance is empty, or the base fee stays above the
+ * cap. If another program uses the same key, an intent may end as {@link TxOutcome.Displaced}.
  */
 public final class TransactionSender implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionSender.class);
@@ -190,8 +189,9 @@ public final class TransactionSender implements AutoCloseable {
   }
 
   /**
-   * Runs a round after a new block or intent, or at every poll if this sender is busy and the chain
-   * has no regular block interval. Returns whether work is pending.
+   * Runs a round of sending if one is due, and returns whether work is pending. A round is due, for
+   * example, after a new block or a new intent. On a chain without a regular block interval, it is
+   * due at every poll while work is pending.
    */
   private boolean tickIfDue(boolean busy) {
     boolean wasWoken = woken;
@@ -326,7 +326,7 @@ public final class TransactionSender implements AutoCloseable {
    * @param hashes the hashes of all its signed transactions, cheapest first; at most one is mined
    */
   public record Status(Phase phase, Optional<Long> nonce, List<String> hashes) {
-    /** QUEUED → SENT ⇄ MINED → FINAL; QUEUED → REFUSED; SENT → DISPLACED. */
+    /** An intent's state: QUEUED → SENT ⇄ MINED → FINAL; QUEUED → REFUSED; SENT → DISPLACED. */
     public enum Phase {
       QUEUED,
       SENT,

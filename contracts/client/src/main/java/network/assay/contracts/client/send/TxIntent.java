@@ -9,11 +9,11 @@ import network.assay.contracts.protocol.Keccak;
 /**
  * A transaction that the caller wants executed exactly once.
  *
- * @param id the caller's idempotency key of 1 to 200 characters, which also holds across crashes
+ * @param id the caller's idempotency key of 1 to 200 characters, which stays in effect after a
+ *     crash
  * @param to the recipient, or empty for a contract creation
  * @param data the calldata or init code as 0x-prefixed hexadecimal
- * @param valueWei the value to transfer
- * @param gasLimit the gas limit, or 0 to estimate it, which also refuses a call that would revert
+ * @param gasLimit the gas limit, or 0 to estimate it. With 0, a call that would revert is not sent.
  */
 public record TxIntent(
     String id, Optional<Address> to, String data, BigInteger valueWei, long gasLimit) {

@@ -140,7 +140,10 @@ final class TxJournal {
         tx -> select(tx, "state=? ORDER BY nonce, turn LIMIT " + max, state.name()));
   }
 
-  /** Returns SENT intents below the account's nonce, which were either mined or displaced. */
+  /**
+   * Returns SENT intents with a nonce below the account's next nonce. Each of them was either
+   * mined, or displaced by another transaction with the same nonce.
+   */
   List<JournalEntry> sentBelow(long nonce) {
     return store.inTransaction(tx ->
         select(
@@ -168,7 +171,10 @@ final class TxJournal {
     });
   }
 
-  /** Returns FINAL intents at or above the account's nonce, which a reorg must have removed. */
+  /**
+   * Returns FINAL intents with a nonce at or above the account's next nonce. A reorg must have
+   * removed their transactions from the chain.
+   */
   List<JournalEntry> finalFrom(long nonce) {
     return store.inTransaction(tx ->
         select(
@@ -189,7 +195,6 @@ final class TxJournal {
     });
   }
 
-  /** The highest assigned nonce, or empty if none has been assigned. */
   Optional<Long> highestNonce() {
     return store.inTransaction(tx -> {
       try (PreparedStatement ask =

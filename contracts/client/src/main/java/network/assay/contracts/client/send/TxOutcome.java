@@ -36,7 +36,7 @@ public sealed interface TxOutcome {
     };
   }
 
-  /** A transaction that had to succeed did not. */
+  /** Thrown when a transaction that had to succeed was reverted, refused or displaced. */
   final class TxFailed extends RuntimeException {
     private final transient TxOutcome outcome;
 

@@ -39,7 +39,7 @@ final class KeptStatements extends JDBC4Connection {
   private void keep(String sql, Kept statement) throws SQLException {
     Kept other = idle.put(sql, statement);
     if (other != null) {
-      other.end(); // The same SQL was prepared twice concurrently.
+      other.end(); // Two statements with this SQL were open at once. Cache only one.
     }
     if (idle.size() > KEPT_MAX) {
       Kept eldest = idle.pollFirstEntry().getValue();

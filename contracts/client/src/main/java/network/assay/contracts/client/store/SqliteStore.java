@@ -25,7 +25,10 @@ public final class SqliteStore implements Store {
   /** How long to wait for a file lock, such as a backup tool's. Our own writers never compete. */
   private static final int BUSY_TIMEOUT_MS = 5_000;
 
-  /** The page cache's size (32 MiB). Job ids are hashes, so a batch touches many pages. */
+  /**
+   * The size of SQLite's page cache (32 MiB). Job ids are hashes, so the rows that a batch of jobs
+   * writes are scattered over many pages.
+   */
   private static final int CACHE_PAGES = 8_192;
 
   private final Path file;

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the transactions of virtual threads on a dedicated platform thread.
  *
- * <p>Callers get the store's lock in order. If the next caller were a virtual thread that waits for
- * a CPU behind thousands of others, it would delay all later callers. A virtual thread would also
- * pin its carrier thread during an fsync.
+ * <p>The store's lock is granted in order of arrival. A virtual thread whose turn has come may
+ * still wait for a CPU behind thousands of others, and would delay all later callers. A virtual
+ * thread would also pin its carrier thread during an fsync.
  */
 public final class StoreThread implements AutoCloseable {
   private final String store;

@@ -46,7 +46,10 @@ public final class ClientAddressResolver {
     }
   }
 
-  /** The rate-limit key: the client's address, or its IPv6 /64, which one host may own entirely. */
+  /**
+   * Returns the key by which requests are rate-limited: the client's IPv4 address, or the /64
+   * prefix of its IPv6 address, because one host may own a whole /64.
+   */
   public String key(HttpServletRequest request) {
     return IPV6_HOST.matcher(of(request)).replaceFirst("");
   }
@@ -68,8 +71,8 @@ public final class ClientAddressResolver {
     InetAddress one = behind(peer, elements(forwardedFor));
     InetAddress other =
         behind(peer, elements(forwarded).stream().map(ClientAddressResolver::named).toList());
-    // A proxy may set only one of the two headers, and pass on the other as the client forged it.
-    // So if both are present, they must agree.
+    // A proxy might set one header and forward the other unchanged, so the client could forge that
+    // one. If both headers are present, they must name the same client.
     boolean isPlain = forwardedFor.isEmpty() || forwarded.isEmpty() || one.equals(other);
     InetAddress client = forwardedFor.isEmpty() ? other : one;
     return (isPlain ? client : peer).getHostAddress();

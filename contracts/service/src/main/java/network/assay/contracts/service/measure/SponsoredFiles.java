@@ -18,7 +18,7 @@ public final class SponsoredFiles {
     this.rewards = rewards;
   }
 
-  /** Reads new sponsorships, and rereads those of the last refresh in case of a reorg. */
+  /** Reads new sponsorships. Those that were new last time are read again, in case of a reorg. */
   public synchronized void refresh() {
     List<Sponsorship> recent = rewards.sponsorshipsFrom(readTwice);
     for (Sponsorship each : recent) {

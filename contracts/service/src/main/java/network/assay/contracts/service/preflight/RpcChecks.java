@@ -29,14 +29,14 @@ public final class RpcChecks {
 
   private static final Pattern REFUSAL = Pattern.compile("HTTP status \\d+|(?<=with )error -?\\d+");
 
-  /** Matches two URLs in one entry, as init of 0.6.0 and earlier wrote for {@code --rpc A,B}. */
+  /** Detects two URLs joined by a comma, which the init command stored up to version 0.6.0. */
   private static final Pattern JOINED = Pattern.compile(",\\w+://");
 
   private final String setting;
 
   private record Endpoint(String name, RpcEndpoints rpc, long head) {}
 
-  /** Creates the checks. {@code setting} names the endpoints' setting in advice to the user. */
+  /** Creates the checks. {@code setting} is the setting that messages tell the user to edit. */
   public RpcChecks(String setting) {
     this.setting = setting;
   }
@@ -112,7 +112,10 @@ public final class RpcChecks {
     }
   }
 
-  /** Describes a failed request. An error's text is omitted, because it may quote the API key. */
+  /**
+   * Describes a failed request. If the endpoint returned an error, only its code is shown, because
+   * its text may quote the API key.
+   */
   private Finding failure(String check, String cause) {
     Matcher refusal = REFUSAL.matcher(cause);
     return refusal.find()
