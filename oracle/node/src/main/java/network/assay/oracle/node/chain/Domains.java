@@ -13,7 +13,6 @@ import network.assay.contracts.protocol.Markets;
 public record Domains(
     long chainId, Address market, Address settlement, Address committee, Markets markets) {
 
-  /** Creates the domains of a deployment that has only the fixed-price market. */
   public Domains(long chainId, Address market, Address settlement, Address committee) {
     this(
         chainId,

@@ -67,7 +67,7 @@ public final class FollowedChain implements Chain, ChainHandler {
   private static final long BEFORE_ALL = -1;
   private static final int TRIES_MAX = 100;
 
-  /** Limits how many blocks a node that is far behind searches for a report. */
+  /** The search for a report in unprocessed blocks goes back at most this many blocks. */
   private static final long UNFOLLOWED_BLOCKS_MAX = 256;
 
   private static final JobCard NO_CARD =
@@ -106,9 +106,7 @@ public final class FollowedChain implements Chain, ChainHandler {
   }
 
   /**
-   * Creates a chain view with a minimum duration for confirmations.
-   *
-   * @param confirmationTime on a fast chain, the least time that the confirmation blocks must span
+   * @param confirmationTime the minimum time that a report's confirmation blocks must span
    */
   public FollowedChain(
       AssayContracts contracts,
@@ -291,7 +289,7 @@ public final class FollowedChain implements Chain, ChainHandler {
 
   private void tell(Connection tx, BlockHeader header, AssayEvent event) {
     if (event instanceof AssayEvent.AboutJob) {
-      rpc.heads().keepAwake(); // A job's next event usually follows soon.
+      rpc.heads().keepAwake(); // Keep polling: the job's next event usually follows soon.
     }
     switch (event) {
       case AssayEvent.CommitteeRotated rotated -> rotated(tx, header, rotated);
@@ -340,7 +338,7 @@ public final class FollowedChain implements Chain, ChainHandler {
     long newest =
         ChainTable.committees(tx).stream().mapToLong(s -> s.committee().epoch()).max().orElse(0);
     newestEpoch.set(newest);
-    // The rolled-back rotations no longer end the previous committee's term.
+    // Forget the start times of rolled-back epochs, so that the newest committee does not expire.
     seatedAtS.keySet().removeIf(epoch -> epoch > newest);
     unconfirmed.removeIf(seen -> seen.block() > toBlock);
   }
@@ -369,7 +367,7 @@ public final class FollowedChain implements Chain, ChainHandler {
     return read(tx -> table.seat(tx, jobId));
   }
 
-  /** Returns the challenges on which the panel can still vote, oldest first. */
+  /** Returns the disputed verdicts on which the appeal panel can still vote, oldest first. */
   public List<AssayEvent.VerdictChallenged> challenges() {
     long nowS = head().timestampS();
     return read(tx -> table.challenges(tx, nowS));
@@ -430,7 +428,7 @@ public final class FollowedChain implements Chain, ChainHandler {
 
   /**
    * Fetches the blocks between two heads that polling skipped on a fast chain. Returns an empty
-   * list while polling is idle, because no device is then waiting for a GPU challenge's slot.
+   * list while polling is idle, because no device is then waiting for a GPU challenge to start.
    */
   @Override
   public List<Head> skipped(Head after, Head before) {
@@ -507,9 +505,8 @@ public final class FollowedChain implements Chain, ChainHandler {
   }
 
   /**
-   * Searches for a report in the blocks that this node has not processed yet. Without this search,
-   * a lagging node would send duplicate reports. Their events would slow the other nodes too, until
-   * every node pays gas for every report.
+   * Searches for a report in the blocks that this node has not processed yet. Otherwise a lagging
+   * node would resend accepted reports, and the extra events would make the other nodes lag too.
    */
   private boolean reportedAfter(long block, long epoch, long seq) {
     try {
@@ -524,7 +521,8 @@ public final class FollowedChain implements Chain, ChainHandler {
                       && report.epoch() == epoch
                       && report.seq() == seq);
     } catch (RpcException e) {
-      return false; // A duplicate report only costs gas, but a missing one can expire its jobs.
+      // Assume it was not sent: a duplicate only costs gas, but without a report the jobs expire.
+      return false;
     }
   }
 
@@ -544,8 +542,8 @@ public final class FollowedChain implements Chain, ChainHandler {
   }
 
   /**
-   * Queues the report's transaction in the sender's journal, unless an earlier attempt is still
-   * pending. An attempt that was refused or reverted is followed by a new one.
+   * Queues a transaction that sends the report, unless an earlier one is still pending. If the
+   * earlier transaction was refused or reverted, this method queues a new attempt.
    */
   @Override
   public void transmit(QuorumReport report) {

@@ -75,7 +75,8 @@ final class JobFold {
         offerHash = opened.offerHash();
         device = opened.device();
         price = opened.price();
-        epoch = opened.unit() == Offer.RATE ? opened.epoch() : 0; // Sessions get no verdict.
+        // Epoch 0 hides an inference session from the oracles, because it gets no verdict.
+        epoch = opened.unit() == Offer.RATE ? opened.epoch() : 0;
         acceptedAt = atS;
         runsUntil(opened.runUntil());
       }
@@ -116,12 +117,12 @@ final class JobFold {
     deadlineS = atS + closeWindowS;
   }
 
-  /** Returns the job's record that market calls require, or empty before the job is funded. */
+  /** Returns the job record that calls to the market contract need, or empty before funding. */
   Optional<JobCard> card() {
     return cards.card();
   }
 
-  /** Returns the job's state as one replica of replicated work. */
+  /** Returns the job's state in the form used when several providers run copies of one job. */
   SeatOnChain seat() {
     return new SeatOnChain(
         jobId,

@@ -21,7 +21,7 @@ public record JobOnChain(ChainJob job, long deadlineS, long liableUntilS) {
     this(job, deadlineS, 0);
   }
 
-  /** Whether a FRAUD verdict in a block of this time would still be accepted. */
+  /** Whether a block with this timestamp would still accept a FRAUD verdict on the job. */
   public boolean liable(long chainTimeS) {
     return reportable(chainTimeS) || chainTimeS <= liableUntilS;
   }

@@ -12,7 +12,7 @@ import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.challenge.ChallengeDraws;
 import network.assay.oracle.node.error.Refusal;
 
-/** Checks the oracles' nonces and reveals that a device forwards in a GPU challenge. */
+/** Checks the oracles' nonces and revealed seeds, which a device forwards in a GPU challenge. */
 final class AnswerRules {
   private AnswerRules() {}
 
@@ -23,10 +23,8 @@ final class AnswerRules {
   }
 
   /**
-   * Rejects a commitment unless its seed is derived from a quorum's nonces for this challenge.
-   *
-   * @param self this oracle's address
-   * @param own this oracle's nonce
+   * Rejects a device's commitment unless its seed is derived from the nonces that a quorum of
+   * oracles issued for this challenge. The nonces must include {@code own}, this oracle's nonce.
    */
   static void requireNonces(
       Committee committee,

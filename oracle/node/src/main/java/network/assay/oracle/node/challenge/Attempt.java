@@ -29,7 +29,7 @@ record Attempt(
   /**
    * The commitment received from the device.
    *
-   * @param drawCommits the draw commitments of the oracles whose nonces formed the seed
+   * @param drawCommits the hash of each oracle's secret sampling seed, taken from its nonce message
    * @param cameMs the monotonic time of arrival
    */
   record Answer(ChallengeCommit commit, Map<Address, Bytes32> drawCommits, long cameMs) {

@@ -26,8 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs GPU challenges for devices of the configured classes. It issues a nonce when a slot begins,
- * reveals this oracle's draw seed after the device commits, and then checks the opening.
+ * Runs GPU challenges for devices of the configured classes. It issues a nonce when a time slot
+ * begins, reveals this oracle's secret sampling seed after the device has committed to its result,
+ * and then checks the sampled values (the opening).
  *
  * <p>This class is thread-safe and persists nothing. A restart drops the current slot's attempts
  * without a result, so their devices only have to wait for another slot.
@@ -35,10 +36,12 @@ import org.slf4j.LoggerFactory;
 public final class ChallengeManager {
   private static final Logger LOG = LoggerFactory.getLogger(ChallengeManager.class);
 
-  /** The most attempts in one slot. Further devices must wait for another slot. */
+  /** The most devices that are challenged in one time slot. Others must wait for a later slot. */
   private static final int ATTEMPTS_MAX = 10_000;
 
-  /** Lets a device retry a broken upload, but only twice, because each check is expensive. */
+  /**
+   * The most uploads of sampled values per challenge. Retries are few because checks are costly.
+   */
   private static final int OPENINGS_MAX = 3;
 
   private final Chain chain;
@@ -74,7 +77,7 @@ public final class ChallengeManager {
     this.checks = new Semaphore(checksAtOnce);
   }
 
-  /** Processes a new block. If it begins a slot, all waiting devices are woken at once. */
+  /** Processes a new block. If the block begins a time slot, wakes all waiting device requests. */
   public synchronized void block(Chain.Head head) {
     slots
         .beforeSkippedStart(head, profiles)
@@ -90,7 +93,7 @@ public final class ChallengeManager {
   }
 
   /**
-   * Waits until a slot begins in which this device is selected.
+   * Waits for the start of a time slot in which this device is selected for a challenge.
    *
    * @throws Refusal on a timeout, or if the device is inactive or its class has no profile
    */
@@ -223,9 +226,9 @@ public final class ChallengeManager {
   }
 
   /**
-   * Checks an opening while it is being uploaded.
+   * Checks the device's sampled values and their proofs while they are being uploaded.
    *
-   * @param reveals the verified reveals, keyed by the oracle that signed each
+   * @param reveals the oracles' revealed seeds, with verified signatures, keyed by oracle
    */
   ChallengeResult judge(Address device, Map<Address, ChallengeReveal> reveals, InputStream opening)
       throws IOException {
@@ -234,7 +237,7 @@ public final class ChallengeManager {
         attempt
             .answer()
             .orElseThrow(() -> Refusal.notNow("NOT_COMMITTED", "Send the commitment first."));
-    // Only the device has all the reveals, so this check authenticates the caller.
+    // Only the device has every oracle's revealed seed, so this check authenticates the caller.
     AnswerRules.requireReveals(answer, reveals);
     countOpening(device);
     Bytes32 randomness =

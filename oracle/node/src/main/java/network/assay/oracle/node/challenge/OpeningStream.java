@@ -71,7 +71,7 @@ final class OpeningStream extends InputStream {
       if (taken == null) {
         throw new IOException("The upload of the opening timed out after " + CHUNK_TIMEOUT_S + " s.");
       }
-      ended = taken.length == 0; // END is the only empty chunk that is queued.
+      ended = taken.length == 0; // An empty chunk means END: put() queues no empty chunks.
       chunk = taken;
       at = 0;
       if (!ended) {

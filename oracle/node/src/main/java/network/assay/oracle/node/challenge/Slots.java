@@ -9,11 +9,10 @@ import network.assay.contracts.protocol.ClassProfile;
 import network.assay.oracle.node.chain.Chain;
 
 /**
- * Tracks each device class's current challenge slot and the slot's beacon (its first block's hash).
- * If this node missed that block, it challenges no device in that slot.
+ * Tracks the current time slot of each device class's GPU challenges, and the hash of the slot's
+ * first block (the beacon). If this node missed that block, it challenges no device in the slot.
  */
 final class Slots {
-  /** A current slot. {@code beacon} is empty if this node missed the slot's first block. */
   record Slot(long number, Optional<Bytes32> beacon) {}
 
   private final Map<Bytes32, Slot> running = new HashMap<>();
@@ -42,7 +41,7 @@ final class Slots {
     return began;
   }
 
-  /** Returns the last block seen, if blocks were skipped and a slot has begun since then. */
+  /** Returns the last block seen, if there is a gap before {@code head} and a new slot began. */
   Optional<Chain.Head> beforeSkippedStart(Chain.Head head, List<ClassProfile> profiles) {
     boolean crosses =
         profiles.stream()

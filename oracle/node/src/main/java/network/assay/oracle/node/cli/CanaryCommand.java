@@ -215,7 +215,7 @@ public final class CanaryCommand implements Runnable {
     }
   }
 
-  /** Creates a temporary transaction journal. The next run reads its state from the chain. */
+  /** Creates a temporary file for the transaction journal, which later runs do not need. */
   private static Path journal() {
     try {
       return Files.createTempFile("assay-canary", ".db");
@@ -272,7 +272,10 @@ public final class CanaryCommand implements Runnable {
             });
   }
 
-  /** Returns the exit code: 4 for any wrong verdict, else 5 if a member was never right, else 0. */
+  /**
+   * Returns the exit code: 4 if any verdict was wrong, otherwise 5 if some committee member gave no
+   * correct verdict in time, otherwise 0.
+   */
   public static int code(List<Canary> canaries) {
     Map<Address, Set<Standing>> standings =
         canaries.stream()

@@ -44,7 +44,6 @@ record OperatorAccess(
     return look(BondService::state);
   }
 
-  /** Runs a read-only query, which sends no transaction. */
   <T> T look(Function<BondService, T> question) {
     return ask(session -> question.apply(service(session, new RecipientOption())));
   }
@@ -121,7 +120,10 @@ record OperatorAccess(
         RpcConfig.of(settings.rpcUrls(), ConfiguredFiles.deployment(settings).chainId()));
   }
 
-  /** Opens the operator's key. It must differ from the node's, or their nonces would collide. */
+  /**
+   * Loads the operator's key. It must differ from the oracle's key, because the running node sends
+   * transactions with that key and the transaction nonces would collide.
+   */
   private EcdsaSigner operator(Address oracle) {
     Path file = operatorKey;
     if (file == null) {

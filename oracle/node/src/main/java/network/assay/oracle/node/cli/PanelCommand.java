@@ -99,7 +99,7 @@ public final class PanelCommand implements Runnable {
     }
   }
 
-  /** A subcommand's way of deciding an appeal. It throws if it cannot reach a ruling. */
+  /** The strategy with which a subcommand decides an appeal. It throws if it cannot decide. */
   interface Member {
     Ruling rule(OperatorAccess.Session session, ManualVotes votes, Appeal appeal);
   }

@@ -115,7 +115,7 @@ public final class UpCommand implements Callable<Integer> {
   private OracleNode start(OracleConfig settings) {
     try (StartMarker _ = StartMarker.write(settings.dataFolder())) {
       LoggingSystem logging = startLogging(settings.logFormat());
-      // Preflight tests each endpoint alone. Suppress the warning about a single endpoint.
+      // The startup checks test each RPC endpoint alone, so mute the "single endpoint" warning.
       logging.setLogLevel(RPC, LogLevel.ERROR);
       check(settings);
       logging.setLogLevel(RPC, LogLevel.INFO);
@@ -150,7 +150,7 @@ public final class UpCommand implements Callable<Integer> {
     return logging;
   }
 
-  /** Waits up to 15 seconds for the node to stop. The process exits when this returns. */
+  /** Waits up to 15 seconds for the node to stop, and prints a warning if it does not. */
   private static void await(CountDownLatch closed) {
     try {
       boolean inTime = closed.await(15, TimeUnit.SECONDS);

@@ -35,12 +35,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps one {@link Seat} (a consensus instance) for each epoch in which this node is a committee
- * member, and applies the seats' effects to the rest of the node. Runs on the event loop.
+ * member, and executes the actions that consensus requests. Runs on the event loop.
  */
 public final class CommitteeManager {
   private static final Logger LOG = LoggerFactory.getLogger(CommitteeManager.class);
 
-  /** Fetches a height's decision from another member. Called outside the event loop. */
+  /** Fetches a consensus decision from another member. Called outside the event loop. */
   @FunctionalInterface
   public interface DecisionSource {
     Optional<Decision> ask(long epoch, int index, long seq);
@@ -52,13 +52,13 @@ public final class CommitteeManager {
     void judgeAgain(Turn turn, long jobId, int attempt);
   }
 
-  /** Called when this node learns the decision of a height that is already reported on chain. */
+  /** Called when this node receives a consensus decision whose report is already on chain. */
   @FunctionalInterface
   public interface LateDecision {
     void reported(Turn turn, long epoch, long seq);
   }
 
-  /** The dependencies that all seats share. */
+  /** The dependencies that the consensus instances of all epochs share. */
   public record Parts(
       EventLoop loop,
       Chain chain,
@@ -90,14 +90,14 @@ public final class CommitteeManager {
   }
 
   /**
-   * The last violated consensus invariant, or null. It means that more than f oracles are faulty or
-   * that the database is damaged.
+   * Describes the last violation of a consensus invariant, or returns null if there was none. A
+   * violation means that too many oracles are faulty or that the database is damaged.
    */
   public @Nullable String alarm() {
     return alarm;
   }
 
-  /** The height being decided in the newest epoch. Thread-safe. */
+  /** The sequence number of the decision in progress in the newest epoch. Thread-safe. */
   public long height() {
     return height;
   }
@@ -127,8 +127,8 @@ public final class CommitteeManager {
   }
 
   /**
-   * Restores this node's seat in an epoch from the database and starts it. Does nothing if the node
-   * is not a member, the seat exists already, or the epoch is over.
+   * Restores an epoch's consensus instance from the database and starts it. Does nothing if this
+   * node is not a member, the instance exists already, or the epoch is over.
    */
   public void sit(Turn turn, Committee committee) {
     int self = committee.indexOf(parts.key().address());
@@ -142,7 +142,7 @@ public final class CommitteeManager {
     shown();
   }
 
-  /** Returns this node's seat in the committee, or empty if its epoch is over. */
+  /** Returns the committee's consensus instance, starting it if needed. Empty for a past epoch. */
   private Optional<Seat> seat(Turn turn, Committee committee) {
     sit(turn, committee);
     Optional<Seat> seat = Optional.ofNullable(seats.get(committee.epoch()));
@@ -176,8 +176,8 @@ public final class CommitteeManager {
   }
 
   /**
-   * Records that a consensus height's report is final on chain. If the height's decision has not
-   * arrived yet, the report is looked up again when the decision arrives.
+   * Records that the report with this sequence number is final on chain. If this node has not yet
+   * received the matching consensus decision, it looks up the report again when it does.
    */
   public void reported(Turn turn, long ofEpoch, long seq) {
     CommitteeStore.markReported(turn.tx(), ofEpoch, seq);
@@ -213,7 +213,7 @@ public final class CommitteeManager {
         });
   }
 
-  /** Applies a consensus effect that the seat does not handle itself, such as sending a report. */
+  /** Executes a consensus action that {@link Seat} delegates, for example sending a report. */
   private void outward(Turn turn, Committee committee, Effect effect) {
     long ofEpoch = committee.epoch();
     switch (effect) {
@@ -267,7 +267,7 @@ public final class CommitteeManager {
     parts.metrics().count("heights_decided");
     LateDecision listener = lateDecision;
     if (listener != null && parts.chain().reportStands(turn.tx(), outcome.epoch(), outcome.seq())) {
-      // Deferred, because the state machine is still processing this decision.
+      // Notify the listener later, because the state machine is still processing this decision.
       parts.loop().after(0, later -> listener.reported(later, outcome.epoch(), outcome.seq()));
     }
   }
@@ -311,7 +311,7 @@ public final class CommitteeManager {
         });
   }
 
-  /** Creates the exception that halts the node when a seat cannot apply all its effects. */
+  /** Creates the exception that halts the node when a consensus step fails partway. */
   static HaltException halt(String what, RuntimeException cause) {
     return new HaltException(what + ": " + cause.getMessage(), cause);
   }

@@ -51,15 +51,15 @@ final class ListCodec {
   }
 
   private static ByteString string(Bytes written) {
-    return UnsafeByteOperations.unsafeWrap(written.toArray()); // Safe: the array is a private copy.
+    // No copy is needed: nothing else has a reference to the array.
+    return UnsafeByteOperations.unsafeWrap(written.toArray());
   }
 
-  /** Decodes the commitments, and rejects a message that has none. */
   static List<Listed<ObservationCommit>> commits(ObservationLists lists) {
     return some(decode(bounded(lists), ObservationCommit.SIZE, ObservationCommit::read));
   }
 
-  /** Decodes the revealed observations, and rejects a message that has none. */
+  /** Decodes the oracles' revealed verdicts (observations). Throws if the message has none. */
   static List<Listed<Observation>> reveals(ObservationLists lists) {
     return some(observations(lists));
   }

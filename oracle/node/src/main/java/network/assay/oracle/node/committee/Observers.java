@@ -11,7 +11,7 @@ import network.assay.contracts.protocol.consensus.Observation;
 import network.assay.contracts.wire.ObservationLists;
 import network.assay.oracle.report.Signed;
 
-/** Recovers the signers of the observations and votes that are stored for a height. */
+/** Recovers the signers of the stored observations and votes behind a consensus decision. */
 public final class Observers {
   private Observers() {}
 

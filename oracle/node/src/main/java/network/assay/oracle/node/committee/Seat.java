@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * sends anything that it would forget in a restart.
  */
 final class Seat {
-  /** Applies the consensus effects that a seat does not handle itself. */
+  /** Executes the state machine's actions other than storage, peer messages and timers. */
   @FunctionalInterface
   interface Outward {
     void carryOut(Turn turn, Committee committee, Effect effect);
@@ -48,7 +48,7 @@ final class Seat {
 
   private Set<Address> removedKeys = Set.of();
 
-  /** The event loop's current turn, whose transaction the state machine's callbacks use. */
+  /** The event being processed. The state machine's callbacks use its database transaction. */
   private @Nullable Turn current;
 
   Seat(CommitteeView view, CommitteeManager.Parts parts, Turn turn, Outward outward) {
@@ -86,8 +86,8 @@ final class Seat {
   }
 
   /**
-   * Records the only digest that this node may sign at a height. Signatures are sent only after
-   * this record is committed, and a failed commit stops the node.
+   * Records the only report digest that this node may sign for a sequence number. Signatures are
+   * sent only after this record is committed, and a failed commit stops the node.
    */
   private SignOnce.Claim claim(long epoch, long seq, Bytes32 digest) {
     Bytes32 owner = CommitteeStore.claim(current().tx(), epoch, seq, digest);

@@ -16,9 +16,9 @@ import network.assay.oracle.report.TimerId;
  */
 final class SeatTimers {
   /**
-   * The most times that a batch of commitments or reveals is postponed because a quorum has not
-   * received the previous messages. Without this backpressure, message load could keep a busy
-   * committee from deciding.
+   * How often this node may postpone sending its next commitments or revealed verdicts while a
+   * quorum has not received its earlier messages. Without this backpressure, the message load could
+   * keep a busy committee from deciding.
    */
   private static final int UNHEARD_MAX = 20;
 

@@ -15,7 +15,7 @@ import network.assay.oracle.report.PeerMessage;
  * signatures are checked only when it is read.
  */
 final class SeenObservations {
-  /** Beyond this number of undecided jobs, the oldest are evicted. */
+  /** The most undecided jobs that are tracked. Beyond this limit, the oldest job is evicted. */
   private static final int JOBS_MAX = 20_000;
 
   /** The most observations kept for a job: enough for two attempts by the largest committee. */
@@ -36,7 +36,7 @@ final class SeenObservations {
   private static final class OfJob {
     final List<Listed<Observation>> all = new ArrayList<>();
 
-    /** A Bloom filter of the salts seen. If a salt's bit is unset, the salt is new. */
+    /** A Bloom filter of the stored observations' salts, which speeds up the duplicate check. */
     private long salts;
 
     void add(Listed<Observation> one) {

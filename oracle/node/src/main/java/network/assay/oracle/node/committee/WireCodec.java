@@ -31,7 +31,7 @@ import network.assay.oracle.report.Signed;
  * as untrusted: it bounds every list first, and throws {@link ProtocolException}.
  */
 public final class WireCodec {
-  /** A decoded message and the epoch that its content names. */
+  /** A decoded message and the epoch to which it belongs. */
   public record Addressed(long epoch, PeerMessage message) {}
 
   private WireCodec() {}

@@ -29,8 +29,9 @@ public final class AttestationLoader {
   private AttestationLoader() {}
 
   /**
-   * Loads the trusted roots and the policy. A simulator's root needs the exact confirmation
-   * sentence and replaces the vendors' roots, so real and simulated TEEs are never mixed.
+   * Loads the trusted root certificates and the attestation policy. A TEE simulator's root is
+   * accepted only if the {@code simulator} setting contains a fixed confirmation sentence. That
+   * root replaces the vendors' roots, so real and simulated TEEs are never mixed.
    *
    * @throws ConfigProblem if the settings or their files are invalid
    */

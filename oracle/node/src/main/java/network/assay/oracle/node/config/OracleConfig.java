@@ -139,7 +139,7 @@ public record OracleConfig(
       }
     }
 
-    /** Returns this address as the endpoint from which to fetch that oracle's evidence. */
+    /** Returns this host and port as the endpoint from which to fetch {@code oracle}'s evidence. */
     public EvidenceClient.Source of(Address oracle) {
       return new EvidenceClient.Source(oracle, host, port);
     }
@@ -155,7 +155,7 @@ public record OracleConfig(
       @Help("address of that oracle's signing key") Address oracle,
       @Help("where you reach that oracle") Listen address) {}
 
-  /** Rules for hardware evidence. Oracles with different rules never agree on a verdict. */
+  /** Settings for verifying TEE and TPM evidence. All oracles need the same policy to agree. */
   public record Attestation(
       @Help(
               "see docs/reference/attestation.md; attested jobs and readings need the same on all oracles")
@@ -175,7 +175,7 @@ public record OracleConfig(
     }
   }
 
-  /** The challenge for one GPU class. */
+  /** The parameters of the timed speed and memory test for one GPU class. */
   public record Challenge(
       @Help("name of the class") String deviceClass,
       @Help("rows of a matrix, a multiple of 64") long n,
@@ -234,7 +234,7 @@ public record OracleConfig(
     }
   }
 
-  /** The PostgreSQL that the two nodes of a failover pair share. */
+  /** Settings of the PostgreSQL database that an active node and its standby share. */
   public record Pair(
       @Help("jdbc:postgresql://host/name; a database for this oracle alone") URI databaseUrl,
       @Help("owner of that database") String user,
@@ -254,7 +254,7 @@ public record OracleConfig(
     }
   }
 
-  /** Audits for the inference market. */
+  /** Settings for auditing model responses, which this oracle does by re-running them. */
   public record Inference(
       @Help(
               "hub ids or model ids; `\"*\"` is every listed model, and `\"@network\"` the governor's")
@@ -305,7 +305,7 @@ public record OracleConfig(
     }
   }
 
-  /** The vLLM server that audits one checkpoint. */
+  /** The vLLM server on which this oracle re-runs the responses of one chat model. */
   public record Vllm(
       @Help("the checkpoint's name or id") String name,
       @Help("the server's address") String url,
@@ -393,7 +393,7 @@ public record OracleConfig(
     }
   }
 
-  /** The programs that this node re-runs. */
+  /** Settings for the listed container images (programs) whose work this node can re-run. */
   public record Programs(
       @Help("the manifest file of each program") List<Path> manifests,
       @Help("the socket of `assay agent worker`") Path workerSocket) {}

@@ -62,7 +62,7 @@ import org.slf4j.LoggerFactory;
 public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
   private static final Logger LOG = LoggerFactory.getLogger(OracleEngine.class);
 
-  /** After this stall the event loop counts as hung, and a standby node, if any, takes over. */
+  /** The event loop counts as hung after stalling this long, so that a standby can take over. */
   private static final long LOOP_HANGS_MS = 30_000;
 
   private final OracleParts parts;
@@ -233,7 +233,6 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
     return start(parts, Optional.empty());
   }
 
-  /** Starts a node that also audits the inference market, if {@code audits} is present. */
   public static OracleEngine start(OracleParts parts, Optional<InferenceAudits.Parts> audits)
       throws IOException {
     return start(parts, audits, Optional.empty(), new Metrics());
@@ -263,7 +262,7 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
 
   /**
    * Catches up with what happened while the node was down: loads every epoch's committee, marks the
-   * reports that were accepted, and restores the node's seats and open jobs.
+   * reports that were accepted, and restores the consensus state and the unfinished jobs.
    */
   private void begin(Turn turn) {
     Chain chain = parts.chain();
@@ -285,8 +284,8 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
   }
 
   /**
-   * Loads the peers' TLS pins before the ports open. Otherwise a peer that connects early would be
-   * refused, and would reconnect only after a delay.
+   * Loads the hashes of the peers' TLS keys before the ports open. Otherwise a peer that connects
+   * early would be refused, and would reconnect only after a delay.
    */
   private void learnKnownPins() {
     try {
@@ -373,7 +372,7 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
   }
 
   /**
-   * Submits a verdict that was reached outside this node to consensus, as this oracle's own.
+   * Submits an externally computed verdict to consensus as this oracle's own verdict.
    *
    * @return false if the node is busy or stopping, in which case nothing was submitted
    */
@@ -393,7 +392,7 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
     return inference.map(InferenceAudits::waits);
   }
 
-  /** Asks the peers how stopping this node would affect audits. Empty if it audits nothing. */
+  /** Asks the peers how stopping this node would affect audits. Empty if audits are off here. */
   public Optional<StopCost> stopCost() {
     return inference.map(InferenceAudits::stopCost);
   }
@@ -403,7 +402,7 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
     return inside;
   }
 
-  /** Returns the failure that halted the event loop until a restart, or null if it runs. */
+  /** Returns the failure that halted the event loop, or null if the loop has not halted. */
   public @Nullable Throwable haltedBy() {
     return loop.haltedBy();
   }

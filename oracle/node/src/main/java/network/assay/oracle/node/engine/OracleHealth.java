@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * are connected, no consensus invariant was violated, and the node keeps up with its jobs.
  */
 final class OracleHealth {
-  /** The event loop counts as hung after this silence. An idle loop wakes every second. */
+  /** An event loop that is inactive this long counts as hung. An idle loop wakes every second. */
   private static final long LOOP_STALE_MS = 10_000;
 
   private final OracleParts parts;
@@ -55,8 +55,8 @@ final class OracleHealth {
   }
 
   /**
-   * Adds a health check for a non-fatal fault. On a failover pair the check only raises an alert,
-   * because a load balancer that routes by {@code /health} would cut off the active node.
+   * Adds a check for a non-fatal fault. In a failover pair, the check affects only the metrics and
+   * not {@code /health}, because a load balancer would otherwise cut off the active node.
    */
   void warn(String name, Supplier<HealthReading> reading) {
     if (parts.store() instanceof SharedStore) {

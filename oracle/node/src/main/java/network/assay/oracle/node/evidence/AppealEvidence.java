@@ -28,19 +28,19 @@ import network.assay.oracle.verify.work.RevealedDraw;
 import network.assay.oracle.verify.work.SignedOpening;
 
 /**
- * A job's evidence as a committee member exports it for an appeal panel: the bundle, followed by
- * the certificate, draws and openings as length-prefixed peer messages.
+ * A job's evidence, as a committee member exports it for an appeal panel. The file holds the
+ * device's evidence bundle, then length-prefixed peer messages: the quorum's acknowledgements
+ * (certificate), the oracles' sample seeds, and the sampled values with proofs (openings).
  *
- * <p>The sender is untrusted. It can omit parts but cannot forge any: a quorum acknowledged the
- * bundle, members signed the draws, and the device signed the openings.
+ * <p>The sender is untrusted. It can omit parts but cannot forge any, because all are signed.
  */
-@SuppressWarnings("ArrayRecordComponent") // The bundle is opaque, and is only hashed.
+@SuppressWarnings("ArrayRecordComponent") // The array holds raw bytes, and is not copied.
 public record AppealEvidence(
     byte[] bundle,
     AckCertificate certificate,
     List<SignedWords> reveals,
     List<OpeningMessage> openings) {
-  /** The size limit: one bundle and as many openings as an oracle stores. */
+  /** The size limit of an evidence file, which allows for a bundle and all stored openings. */
   public static final int BYTES_MAX =
       EvidenceBundle.BYTES_MAX + (OpenedRows.OPENINGS_MAX + 1) * SignedOpening.BYTES_MAX;
 
@@ -81,7 +81,7 @@ public record AppealEvidence(
   }
 
   /**
-   * Builds the verifier's input with the given draws.
+   * Builds the verifier's input from this evidence and the oracles' sample seeds ({@code draws}).
    *
    * @throws ProtocolException if a quorum of this committee never acknowledged this bundle
    */
@@ -134,8 +134,8 @@ public record AppealEvidence(
   /**
    * The result of verifying the evidence.
    *
-   * @param draws the number of oracles whose random samples the device opened completely
-   * @param wanted the number of opened samples that the committee needs for a verdict
+   * @param draws the number of oracles whose sample the device delivered completely, with proofs
+   * @param wanted the number of such samples that the committee needs for a verdict
    */
   public record Judged(Assessment assessment, int draws, int wanted) {}
 
@@ -171,7 +171,7 @@ public record AppealEvidence(
     return new Judged(judge.assess(evidence), draws.size(), wanted);
   }
 
-  /** Returns a predicate that tells whether the opening is valid and covers a draw seed. */
+  /** Returns a test for whether {@code message} is valid and contains a given seed's sample. */
   private static Predicate<Bytes32> opened(
       OpeningMessage message, CaseFacts facts, Domains domains) {
     try {

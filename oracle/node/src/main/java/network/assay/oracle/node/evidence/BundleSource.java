@@ -3,7 +3,7 @@ package network.assay.oracle.node.evidence;
 import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
 
-/** Fetches a certified bundle that this node lacks from the other committee members. */
+/** Downloads a job's evidence bundle from other committee members when this node lacks it. */
 @FunctionalInterface
 public interface BundleSource {
   /**

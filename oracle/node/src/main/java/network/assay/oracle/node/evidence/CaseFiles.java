@@ -75,9 +75,9 @@ final class CaseFiles {
   }
 
   /**
-   * Returns each member's first revealed sample seed for this bundle, marked as pending. Members
-   * that did not sign the certificate are included. This is safe because the work was committed
-   * before any seed was known, and correct work passes with any seed.
+   * Returns the first sample seed that each member revealed for this bundle, with status PENDING.
+   * Members that did not sign the certificate are included. This is safe because the work was
+   * committed before any seed was known, and correct work passes with any seed.
    */
   static List<RevealedDraw> draws(
       List<SignedWords> reveals, CaseFacts facts, Committee committee, Domains domains) {
@@ -112,7 +112,7 @@ final class CaseFiles {
         .toList();
   }
 
-  /** Returns the two conflicting telemetry batches. Their readings are not needed here. */
+  /** Parses the device's two conflicting telemetry batches, if any, without their readings. */
   private static List<EvidenceBundle.SignedBatch> batches(Optional<byte[]> conflict)
       throws InvalidProtocolBufferException {
     if (conflict.isEmpty()) {

@@ -27,11 +27,14 @@ import network.assay.oracle.verify.Assessment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's open jobs. Use it only on the event loop, except where a method is thread-safe. */
+/**
+ * Tracks the jobs that this node has not finished. Use it only on the event loop, except where a
+ * method is thread-safe.
+ */
 public final class Cases {
   private static final Logger LOG = LoggerFactory.getLogger(Cases.class);
 
-  /** The limit on open jobs. Each is a real job on chain, so reaching it means overload. */
+  /** The limit on unfinished jobs. Each job exists on chain, so reaching it means real overload. */
   private static final int OPEN_MAX = Observations.JOBS_MAX;
 
   /** Called when a job is dropped because it no longer needs a verdict. */
@@ -61,7 +64,7 @@ public final class Cases {
     return Optional.ofNullable(facts.get(jobId));
   }
 
-  /** Whether this node has the open job's certificate. Thread-safe. */
+  /** Whether this node has a quorum's acknowledgements of the job's evidence. Thread-safe. */
   boolean certified(long jobId) {
     return certified.contains(jobId);
   }
@@ -96,7 +99,6 @@ public final class Cases {
    */
   public record UnderWay(int uncertified, int judging, int reporting) {}
 
-  /** Counts the open jobs at each stage. Call it only on the event loop. */
   public UnderWay underWay() {
     int uncertified = 0;
     int judging = 0;
@@ -150,7 +152,6 @@ public final class Cases {
     }
   }
 
-  /** Returns the state of an open job, and creates the state if the job is new. */
   OpenCase open(Turn turn, CaseFacts of) {
     OpenCase known = open.get(of.jobId());
     if (known != null) {
@@ -204,7 +205,7 @@ public final class Cases {
     certified.remove(jobId);
   }
 
-  /** Records the committee's decision on the jobs of one height. */
+  /** Records the verdicts on which the committee has agreed in one consensus decision. */
   public void decided(Turn turn, Outcome outcome) {
     Map<Long, Optional<PackedVerdict>> judged = CaseStore.decided(turn.tx(), outcome, chainTimeS());
     for (Outcome.Entry entry : outcome.entries()) {
@@ -240,7 +241,7 @@ public final class Cases {
     }
   }
 
-  /** Closes the jobs of an outcome whose report is on chain. */
+  /** Marks the jobs of a consensus decision as finished, once their report is on chain. */
   public void reported(Turn turn, Outcome outcome) {
     for (Outcome.Entry entry : outcome.entries()) {
       long jobId = entry.verdict().jobId();

@@ -42,7 +42,7 @@ public final class Duties {
   private final TreeMap<Long, Minute> minutes = new TreeMap<>();
   private long begunS = Long.MAX_VALUE;
 
-  /** Records the chain time from which this node takes part. */
+  /** Records the chain time at which this node began to work. Earlier decisions are not counted. */
   public synchronized void begin(long nowS) {
     begunS = nowS;
   }

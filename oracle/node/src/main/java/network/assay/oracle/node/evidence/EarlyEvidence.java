@@ -7,8 +7,8 @@ import java.util.List;
 import network.assay.contracts.wire.PeerMessage;
 
 /**
- * Buffers openings and reveals that arrive from peers before their job's certificate. They are
- * processed when it arrives. If the buffer is full, the oldest are evicted.
+ * Buffers peers' messages with sample seeds or sampled values that arrive before the job's
+ * certificate (a quorum's acknowledgements). A full buffer evicts its oldest messages.
  */
 final class EarlyEvidence {
   private static final int MESSAGES_MAX = 1_024;

@@ -67,7 +67,7 @@ final class EvidenceChecks {
     return index;
   }
 
-  /** Checks that an opening belongs to this bundle's work and is signed by the job's device. */
+  /** Checks that the sampled values match the job's work root and are signed by its device. */
   static CheckedOpening opening(OpeningMessage message, CaseFacts facts, Domains domains) {
     SignedWords signed = Wire.words(message.getOpening());
     Opening opening = Opening.fromWords(signed.words());
