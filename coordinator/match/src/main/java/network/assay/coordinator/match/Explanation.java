@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class Explanation {
   private static final Filter[] FILTERS = Filter.values();
 
-  /** Counting of the offers that fail only one given condition may stop at this number. */
+  /** The count of offers that fail just one condition need not be exact above this number. */
   static final int ALONE_MAX = 1_000;
 
   /**
@@ -70,8 +70,8 @@ final class Explanation {
   private void look(Kind kind) {
     offers += kind.offers;
     int failed = query.failed(kind);
-    // All offers of a kind give the same result for each condition before REGION. If one of those
-    // conditions fails, it is the first failure of all these offers.
+    // The conditions that precede REGION give the same result for all offers of a kind. So if one
+    // of them fails, all offers of the kind have the same first failed condition.
     boolean sameFirst = (failed & (Filter.REGION.bit() - 1)) != 0;
     if (sameFirst && !worthCounting(failed)) {
       note(first, failed, kind.any(), kind.offers);
@@ -139,8 +139,8 @@ final class Explanation {
         before = first[i].count;
       }
     }
-    // List first the conditions that are an offer's only obstacle, and later filters before earlier
-    // ones: a consumer would rather pay more for the requested GPU than take another.
+    // List first the conditions whose removal alone would let an offer match. Then sort in reverse
+    // filter order: a consumer would rather pay more than accept a different GPU.
     out.sort(
         Comparator.comparing((Refusal refusal) -> refusal.alone() == 0)
             .thenComparing(Refusal::filter, Comparator.reverseOrder()));

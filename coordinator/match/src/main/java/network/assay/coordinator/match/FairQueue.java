@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * at a time, so that large jobs cannot block the network.
  */
 public final class FairQueue {
-  /** The most jobs tried in one consumer's turn, so that a long queue delays nobody else. */
+  /** The most jobs tried per turn of a consumer, so that its backlog does not delay others. */
   private static final int LOOKED_AT_MAX = 32;
 
   private final FairShare share;
@@ -37,7 +37,6 @@ public final class FairQueue {
 
   public record Waiting(Bytes32 id, Address consumer, Request request, long sinceMs) {}
 
-  /** A job and the offer that was assigned to it. */
   public record Placed(Waiting job, OfferView offer) {}
 
   public FairQueue(FairShare share, long reserveAfterMs) {
@@ -174,7 +173,10 @@ public final class FairQueue {
         .ifPresent(offer -> out.add(settle(job, offer, book)));
   }
 
-  /** Reserves a node for the oldest job that has waited too long and that some node could run. */
+  /**
+   * Reserves a node for the oldest job that has waited {@code reserveAfterMs} and that some node
+   * could run. Does nothing if a node is already reserved.
+   */
   private void favour(OfferBook book, Moment now) {
     if (reservedJob != null) {
       return;

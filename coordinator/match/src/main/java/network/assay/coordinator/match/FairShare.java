@@ -7,13 +7,17 @@ import network.assay.contracts.protocol.Address;
 /**
  * Decides which consumer is served next, by start-time fair queueing over GPU seconds.
  *
- * <p>Each consumer has a tag that grows by the GPU seconds assigned to it, and the lowest tag is
- * served first. A tag is raised to at least the start tag of the last job served, so an idle
- * consumer cannot save up credit, and a new one does not wait behind heavy users. If two consumers
- * always have a job queued that fits, their shares differ by at most the sum of their largest jobs.
+ * <p>Each consumer has a tag: a counter that grows by the GPU seconds assigned to the consumer. The
+ * consumer with the lowest tag is served first. A job's start tag is its consumer's tag, but at
+ * least the start tag of the last job served. So an idle consumer cannot save up credit, and a new
+ * consumer does not wait behind heavy users. If two consumers always have a job queued that fits,
+ * their shares differ by at most the sum of their largest jobs.
  */
 public final class FairShare {
-  /** Above this many consumers, tags that are not ahead of the current turn are dropped. */
+  /**
+   * When more consumers are tracked, the tags at or below {@code turn} are dropped. Such tags have
+   * no effect on the order.
+   */
   private static final int REMEMBERED_MAX = 100_000;
 
   private final Map<Address, Long> tags = new HashMap<>();

@@ -8,8 +8,8 @@ import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.Offer;
 
 /**
- * The conditions that an offer must meet to match a request, in the order of evaluation. A refusal
- * names the condition that eliminated the last offers.
+ * The conditions that an offer must meet to match a request, in the order of evaluation. If no
+ * offer matches, the response names the condition that eliminated the last remaining offers.
  */
 public enum Filter {
   UNIT {
@@ -545,14 +545,14 @@ public enum Filter {
   /** Describes what the request would have to ask for to match some of the tallied offers. */
   abstract String want(Tally tally);
 
-  /** Formats the requested and the available values as a message for the user. */
   String sentence(Refusal refusal) {
     return "requested: " + refusal.got() + "; available: " + refusal.want();
   }
 
   /**
-   * Returns how many of the node's places (GPUs, or job slots on a shared node) the request needs.
-   * The result is capped at the node's GPU count, because GPU_COUNT reports a request for more.
+   * Returns how many GPUs the request needs on this node, or 1 (a job slot) if the node shares its
+   * GPU. The result is capped at the node's GPU count, because the GPU_COUNT filter already rejects
+   * requests for more GPUs.
    */
   private static int need(Slot slot, Request request) {
     int cards = request.hardware().cards();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * room for one job on a node that shares its GPU.
  */
 final class Group {
-  /** Nodes with this many free places or more share one set. No request needs that many. */
+  /** Nodes with at least this many free places are indexed together. No request needs that many. */
   private static final int ROOM_MAX = 63;
 
   final Shape shape;
@@ -29,17 +29,17 @@ final class Group {
 
   private final List<Band> bands = new ArrayList<>();
 
-  // The sort keys of the best slot with free places. They let a search skip most groups.
+  // The sort keys of the best-ranked offer with free capacity. Searches use them to skip groups.
   private int firstBand = Integer.MAX_VALUE;
   private int firstFit;
   private long firstPrice;
 
-  /** One price band: a set of slots for each number of free places. */
+  /** The offers in one price band, grouped by their number of free places (GPUs or job slots). */
   private static final class Band {
     final int number;
     final List<@Nullable NavigableSet<Slot>> byRoom = new ArrayList<>();
 
-    /** Bit i is set if some slot has i free places. */
+    /** Bit i is set if some offer in this band has exactly i free places. */
     long rooms;
 
     Band(int number) {
@@ -109,8 +109,8 @@ final class Group {
   }
 
   /**
-   * Returns the preferred number of free places among those set in {@code rooms}: the largest for
-   * nodes that share a GPU between jobs, and otherwise the smallest.
+   * Chooses the number of free places to search first, among the numbers in the bit set {@code
+   * rooms}. It is the largest number if nodes share a GPU between jobs, and otherwise the smallest.
    */
   private int bestOf(long rooms) {
     return shared ? ROOM_MAX - Long.numberOfLeadingZeros(rooms) : Long.numberOfTrailingZeros(rooms);
@@ -209,7 +209,7 @@ final class Group {
           && best.band == band.number
           && room < ROOM_MAX
           && (shared ? -room : room) > best.fit) {
-        return null; // The remaining sets rank even lower by their number of free places.
+        return null; // The remaining offers fit the request worse than best does.
       }
       for (Slot slot : band.of(room)) {
         if (query.admits(slot)) {

@@ -8,7 +8,7 @@ import network.assay.contracts.protocol.Address;
  * A job's requirements for a node's hardware, reputation and provider.
  *
  * @param gpuModels the acceptable GPU families; empty for any
- * @param cards the number of whole GPUs in one node; 0 for a share, or one GPU on an unshared node
+ * @param cards the number of whole GPUs needed in one node; 0 if part of a shared GPU is enough
  * @param vramMinBytes the minimum memory per GPU
  * @param vramMaxBytes the maximum memory per GPU, so that small jobs can leave large GPUs free;
  *     Long.MAX_VALUE for no limit
@@ -112,7 +112,6 @@ public record HardwareAsk(
         link);
   }
 
-  /** Returns a copy that requires a minimum uptime and bandwidth. */
   public HardwareAsk withLink(LinkQuality least) {
     return new HardwareAsk(
         gpuModels,
@@ -148,12 +147,11 @@ public record HardwareAsk(
     return new HardwareAsk(Set.of(gpuModels), cards, 0, Long.MAX_VALUE, 0, Tee.NONE);
   }
 
-  /** Formats the acceptable GPU models for a message to the user. */
   String models() {
     return gpuModels.isEmpty() ? "any GPU" : String.join(" or ", new TreeSet<>(gpuModels));
   }
 
-  /** Whether only a GPU can meet these conditions. */
+  /** Returns whether these requirements rule out running on a CPU. */
   boolean needsGpu() {
     return !gpuModels.isEmpty() || cards > 0 || vramMinBytes > 0 || computeCapabilityMin > 0;
   }

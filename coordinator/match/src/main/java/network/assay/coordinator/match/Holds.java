@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The active holds (capacity reservations), indexed by id, device, holder and expiry time. */
 final class Holds {
-  /** The most holds per holder. Holds cost nothing, but deny capacity to other consumers. */
+  /** The most reservations per client. They cost nothing, but deny capacity to other consumers. */
   static final int OF_HOLDER_MAX = 4;
 
   private final Map<Long, Hold> byId = new HashMap<>();
@@ -34,8 +34,8 @@ final class Holds {
   }
 
   /**
-   * Returns the hold to release before the holder gets another: its oldest hold if the holder is at
-   * the limit, and otherwise empty.
+   * Returns the client's oldest hold if the client has reached {@code OF_HOLDER_MAX}, and otherwise
+   * empty. The caller must release that hold before it adds a new one.
    */
   Optional<Hold> beforeOneMore(String holder) {
     Deque<Hold> ofHolder = byHolder.get(holder);

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * they are released, oldest first.
  */
 public final class OfferBook {
-  /** The maximum size of the cache from a request's requirements to each matching {@link Kind}. */
+  /** The most entries in the cache that maps a request's requirements to the kinds that match. */
   private static final int REMEMBERED_MAX = 1_024;
 
   /** A price limit above the price of any possible offer. */
@@ -41,7 +41,6 @@ public final class OfferBook {
   private final Map<Address, Slot> byDevice = new HashMap<>();
   private final Map<Shape, Group> groups = new LinkedHashMap<>();
 
-  /** The slots with unexpired offers, ordered by expiry time. */
   private final TreeSet<Slot> ending =
       new TreeSet<>(
           Comparator.comparingLong((Slot slot) -> slot.view.offer().expiry())
@@ -181,8 +180,9 @@ public final class OfferBook {
   }
 
   /**
-   * Like {@link #match}, but also holds the capacity for {@code lifeMs}. The holder's oldest holds
-   * are released if it has too many, or if only they block the request.
+   * Like {@link #match}, but also reserves the capacity for {@code lifeMs}. The client ({@code
+   * holder}) loses its oldest reservations if it has too many, or if the request is blocked only by
+   * the client's own reservations.
    */
   public Placement quote(Request request, String holder, long lifeMs, Moment now) {
     advance(now);
@@ -201,8 +201,8 @@ public final class OfferBook {
   }
 
   /**
-   * Adds the hold of a quote that another coordinator gave, even beyond the node's free capacity,
-   * because that coordinator may have newer information.
+   * Records a reservation that another coordinator made for a quote. It is accepted even if the
+   * node lacks free capacity, because that coordinator may have newer information.
    *
    * @return the hold, or empty if the device has no offer in this book
    */
@@ -226,10 +226,10 @@ public final class OfferBook {
   }
 
   /**
-   * Chooses an offer for a paid order, and takes its capacity.
+   * Chooses an offer for a paid order, and deducts the job from the offer's remaining capacity.
    *
-   * @param holdId the hold of the order's quote, whose offer is chosen if it still matches; 0 for
-   *     none
+   * @param holdId the reservation made for the order's quote, or 0 for none; the reserved offer is
+   *     chosen if it still matches
    */
   public Placement take(Request request, long holdId, Moment now) {
     advance(now);
@@ -237,7 +237,7 @@ public final class OfferBook {
     return slot == null ? refuse(request) : new Match(taken(slot, request));
   }
 
-  /** Like {@link #take}, but skips the explanation of a refusal, as the queue retries often. */
+  /** Like {@link #take}, but does not compute why no offer matched, as the queue retries often. */
   Optional<OfferView> tryTake(Request request, Moment now) {
     advance(now);
     return Optional.ofNullable(choose(new Query(request), 0)).map(slot -> taken(slot, request));
@@ -347,7 +347,7 @@ public final class OfferBook {
     }
   }
 
-  /** Releases the node's newest holds until its remaining capacity covers all other holds. */
+  /** Releases the node's holds, newest first, until they no longer exceed its free capacity. */
   private void makeRoom(Slot slot) {
     while (slot.heldJobs > 0 && overheld(slot)) {
       List<Hold> here = holds.of(slot.view.offer().device());
@@ -473,7 +473,6 @@ public final class OfferBook {
     slot.group.reindex(slot);
   }
 
-  /** Returns every slot, for white-box tests. */
   Stream<Slot> slots() {
     return byHash.values().stream();
   }

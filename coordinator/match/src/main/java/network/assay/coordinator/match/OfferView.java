@@ -100,7 +100,7 @@ public record OfferView(
     return hardware.shared() ? concurrentLeft - heldJobs : Math.max(0, cardsLeft - heldPlaces);
   }
 
-  /** Returns whether the node could run another job, but its price exceeds {@code volumeLeft}. */
+  /** Returns whether the node has room for a job, but the offer's limit on sales forbids one. */
   boolean soldOut() {
     return concurrentLeft > 0 && volumeLeft.compareTo(offer.price()) < 0;
   }

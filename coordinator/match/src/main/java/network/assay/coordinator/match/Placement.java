@@ -10,7 +10,7 @@ public sealed interface Placement {
    * The offer that serves the request.
    *
    * @param offer the offer's state when it was chosen
-   * @param hold the quote's hold on the offer's capacity, or empty if no hold was requested
+   * @param hold the capacity reserved for a price quote, or empty if no reservation was requested
    */
   record Match(OfferView offer, Optional<Hold> hold) implements Placement {
     public Match(OfferView offer) {
@@ -21,8 +21,8 @@ public sealed interface Placement {
   /**
    * The result when no offer matches.
    *
-   * @param refusals one for each condition that some offer fails, starting with the conditions that
-   *     are an offer's only obstacle; empty if there are no offers
+   * @param refusals one entry for each condition that eliminated offers; conditions whose removal
+   *     alone would give a match come first; empty if there are no offers
    * @param offers the number of offers considered
    * @param last the condition that eliminated the last offers; EXPIRY if there are no offers
    * @param before the number of offers that met every condition before {@code last}

@@ -59,7 +59,7 @@ final class Query {
     return bits;
   }
 
-  /** Returns a bit set of the filters that the group fails, out of REGION and DURATION. */
+  /** Checks the REGION and DURATION filters on the group, and returns a bit set of the failures. */
   int failed(Group group) {
     boolean region = request.regions() == 0 || (request.regions() & group.regions) != 0;
     boolean duration =
@@ -103,7 +103,7 @@ final class Query {
 
   /**
    * Returns a bit set of the filters that the offer fails, assuming that its {@link Shape} matches.
-   * It prefers the slot's cached fields to the filters, because it may run for every node.
+   * For speed, it reads the slot's cached fields where possible instead of calling the filters.
    */
   int failed(Slot slot, long nowS) {
     int bits = slot.expired ? Filter.EXPIRY.bit() : 0;

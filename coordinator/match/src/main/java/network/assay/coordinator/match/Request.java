@@ -133,12 +133,12 @@ public record Request(
         : budget.divide(pricePerSecond).min(BigInteger.valueOf(Long.MAX_VALUE)).longValue();
   }
 
-  /** Returns a copy with the given hardware requirements and minimum reputation. */
   public Request with(HardwareAsk ask, int reputation) {
     return new Request(
         unit,
         deviceClass,
-        // Devices and owners go into separate fields, as the hardware is used as a cache key.
+        // The hardware requirements are a cache key, so move the device and provider restrictions
+        // out of them into separate fields.
         ask.avoiding(Set.of()).of(OwnerAsk.ANY),
         regions,
         grade,
@@ -214,7 +214,6 @@ public record Request(
         needs);
   }
 
-  /** Returns a copy that requires the device's limits to allow these resources. */
   public Request needing(Resources amounts) {
     return new Request(
         unit,

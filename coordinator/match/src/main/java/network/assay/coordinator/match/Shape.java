@@ -37,8 +37,8 @@ record Shape(
   }
 
   /**
-   * Maps a reputation to a bucket. A search compares individual reputations only in the bucket that
-   * contains the requested minimum.
+   * Maps a reputation to a bucket, so that a search can skip the groups in buckets below the
+   * requested minimum.
    */
   static int level(int reputation) {
     return reputation / LEVEL;

@@ -35,7 +35,7 @@ final class Slot {
 
   int band;
 
-  /** The offer's price, capped at Long.MAX_VALUE. Ties are decided by the exact price. */
+  /** The offer's price, capped at Long.MAX_VALUE. Sorting breaks ties with the uncapped price. */
   long price;
 
   int cards;
@@ -44,10 +44,10 @@ final class Slot {
   /** The packing score from {@link #fit(int)}. Lower is better. */
   int fit;
 
-  /** The number of free places that is this slot's key in the index; 0 if it is not indexed. */
+  /** The number of free GPUs or job slots under which the offer is indexed; 0 if not indexed. */
   int room;
 
-  /** The free places before ({@code freePlaces}) and after ({@code unheldPlaces}) subtracting holds. */
+  /** The free GPUs or job slots. {@code unheldPlaces} also subtracts those reserved for quotes. */
   int freePlaces;
 
   int unheldPlaces;
@@ -79,24 +79,23 @@ final class Slot {
     shared = view.hardware().shared();
   }
 
-  /** Recomputes the free places after the view or the holds have changed. */
   void measure() {
     freePlaces = view.room(0, 0);
     sold = freePlaces == 0 && view.soldOut();
     unheldPlaces = heldJobs == 0 ? freePlaces : view.room(heldJobs, heldPlaces);
   }
 
-  /** Returns the places available to a new quote, after subtracting all holds. */
+  /** Returns the GPUs or job slots that are free and not reserved for a quote. */
   int free() {
     return expired || setAside ? 0 : unheldPlaces;
   }
 
-  /** Returns the places available to a paid order, which may displace holds. */
+  /** Returns the free GPUs or job slots, ignoring reservations, which a paid order may cancel. */
   int freeOfHolds() {
     return expired || setAside ? 0 : freePlaces;
   }
 
-  /** Returns the places available to a client's quote if that client's holds are released. */
+  /** Returns the GPUs or job slots available to a client if its own reservations are released. */
   int freeIgnoringOwnHolds(int ownJobs, int ownPlaces) {
     return expired || setAside ? 0 : view.room(heldJobs - ownJobs, heldPlaces - ownPlaces);
   }

@@ -19,7 +19,7 @@ final class Tally {
 
   int band = Integer.MAX_VALUE;
 
-  /** The resources that the request needs, and the largest limits among the tallied offers. */
+  /** The resources that the request needs. {@code limits} has the largest limits of the offers. */
   Resources needs = Resources.NONE;
 
   Resources limits = Resources.NONE;
@@ -56,7 +56,10 @@ final class Tally {
     return price == null ? BigInteger.ZERO : price;
   }
 
-  /** Records a value. Only the alphabetically first are kept, so offer order has no effect. */
+  /**
+   * Records a value for the user's message. Only the first {@code VALUES_MAX} values in
+   * alphabetical order are kept, so the message does not depend on the order of the offers.
+   */
   void value(String value) {
     values.add(value);
     if (values.size() > VALUES_MAX) {
@@ -64,7 +67,6 @@ final class Tally {
     }
   }
 
-  /** Formats the first few values for a message to the user. */
   String listed() {
     if (values.isEmpty()) {
       return "none";

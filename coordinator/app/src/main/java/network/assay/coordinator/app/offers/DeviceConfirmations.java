@@ -23,12 +23,12 @@ import network.assay.oracle.verify.challenge.ClassConfirmation;
 import network.assay.oracle.verify.challenge.ClassConfirmation.SignedResult;
 
 /**
- * Tracks the devices whose GPU class a quorum of oracles has confirmed with a GPU challenge. In
- * each slot (a fixed period), devices are drawn at random to repeat the challenge.
+ * Tracks the devices whose GPU class a quorum of oracles has confirmed with a GPU challenge, which
+ * is a timed test. In each slot (a fixed period), devices are drawn at random to repeat the test.
  *
- * <p>Unless a rental excuses the device, a confirmation expires one slot after a missed challenge,
- * and at the latest after 18 slots. One GPU therefore cannot back two device keys for long: half of
- * the slots that draw one key also draw the other.
+ * <p>A confirmation expires one slot after a missed challenge, or at the latest after 18 slots,
+ * unless the device was busy with a rental. So one GPU cannot pose as two devices for long: in half
+ * of the slots in which one device is challenged, the other is challenged too.
  */
 public final class DeviceConfirmations {
   /** The extra time slots in which a challenged device may answer and report the results. */
@@ -100,7 +100,8 @@ public final class DeviceConfirmations {
   /** Rejects old results, because the device may have ignored a challenge since then. */
   private void requireFresh(long slot, long slotS) {
     long now = slotS == 0 ? Long.MAX_VALUE : chain.nowS() / slotS;
-    if (slot < now - GRACE_SLOTS || slot > now + 1) { // Our RPC node may be a block behind.
+    // Allow the next slot too, because our RPC node may be a block behind.
+    if (slot < now - GRACE_SLOTS || slot > now + 1) {
       throw new ProtocolException("STALE_CONFIRMATION", "a challenge of slot " + now, slot);
     }
   }

@@ -30,7 +30,7 @@ final class DeviceFacts {
   /** The cache lifetime of a reputation, so that it is not recomputed for every job. */
   private static final long REPUTATION_AGE_MAX_MS = 30_000;
 
-  /** The cache lifetime of chain data. Events invalidate it earlier, unless one is missed. */
+  /** The cache lifetime of chain data. Normally a chain event invalidates an entry sooner. */
   private static final long CHAIN_AGE_MAX_MS = 3_600_000;
 
   /** An address that belongs to no key, and therefore matches no device. */
@@ -114,7 +114,6 @@ final class DeviceFacts {
     return CHAIN_AGE_MAX_MS - Math.floorMod(device.hex().hashCode(), CHAIN_AGE_MAX_MS / 2);
   }
 
-  /** Invalidates the device's cached volume and job count, so they are read from the chain. */
   void forgetUse(Address device, int unit) {
     uses.remove(new Seller(device, unit));
   }
@@ -122,9 +121,9 @@ final class DeviceFacts {
   /**
    * Counts the device's active jobs in the fixed-price and metered markets.
    *
-   * <p>For a fixed-price offer, inference sessions and metered jobs that have stopped running are
-   * subtracted, as they use no capacity. For a per-second offer they are included, because
-   * RateMarket counts them. The agent raises that offer's job limit to compensate.
+   * <p>For a fixed-price offer, the count excludes inference sessions and the metered jobs that
+   * have stopped running, because neither uses capacity. For a per-second offer, the count includes
+   * both, as RateMarket's does. The agent raises that offer's job limit to compensate.
    */
   private int activeJobs(Offer offer) {
     Address device = offer.device();
@@ -159,7 +158,7 @@ final class DeviceFacts {
     return known;
   }
 
-  /** Returns the device's provider. It can be cached, because a registration never changes it. */
+  /** Returns the device's provider. It is cached, because a device's provider never changes. */
   Address operator(Address device) {
     Address known = operators.get(device);
     if (known == null) {

@@ -30,11 +30,11 @@ import network.assay.coordinator.match.Request;
 /**
  * Manages the current offers and their free capacity, which excludes jobs on chain and pending
  * assignments. A device has at most one offer per pricing unit (per job or per second), and each
- * unit has its own offer book. Because both books sell the same device, they share their holds
- * (capacity reserved for price quotes) in the same way as two coordinators do.
+ * unit has its own offer book. Both books sell the same devices, so capacity that is reserved for a
+ * price quote (a "hold") in one book is also reserved in the other.
  */
 public final class OfferService {
-  /** The limit on offers. Each needs a paid device registration, so more suggest an attack. */
+  /** The most offers stored. Each needs a paid device registration, so more suggest an attack. */
   public static final int OFFERS_MAX = 100_000;
 
   public static final int NAME_CHARS_MAX = 64;
@@ -97,12 +97,12 @@ public final class OfferService {
     each(unitOffers -> unitOffers.onTaken(told));
   }
 
-  /** Sets the listener that notifies other coordinators when quote holds change. */
+  /** Sets the listener that tells other coordinators when a quote's reservation starts or ends. */
   public void onQuotes(Consumer<Collection<Bytes32>> told) {
     each(unitOffers -> unitOffers.onQuotes(told));
   }
 
-  /** Reloads a quote's hold from the database after another coordinator changed it. */
+  /** Reloads a quote's capacity reservation after another coordinator has changed it. */
   public void hear(Bytes32 quote) {
     each(unitOffers -> unitOffers.hear(quote));
   }
@@ -184,8 +184,9 @@ public final class OfferService {
   }
 
   /**
-   * Returns the cheapest matching offer of each of at most {@code max} providers. Also saves a copy
-   * of each in the database, because a job may use an offer after its device has replaced it.
+   * Returns the cheapest matching offer of each provider, for at most {@code max} providers. It
+   * also saves these offers in the database, because a job may still use an offer after the device
+   * has replaced it.
    */
   public List<OfferView> ofOwners(Request request, int max, long nowS) {
     Map<OfferView, Standing> out = byJob.ofOwners(request, max, nowS);
@@ -198,15 +199,16 @@ public final class OfferService {
   }
 
   /**
-   * Matches the request, and holds the capacity for {@code lifeMs} or until a paid order needs it.
+   * Matches the request, and reserves the offer's capacity for {@code lifeMs}. A paid order that
+   * needs the capacity ends the reservation early.
    *
-   * @param holder identifies the requesting client, whose number of holds is limited
+   * @param holder identifies the requesting client, whose number of reservations is limited
    */
   public Placement quote(Request request, String holder, long lifeMs, long nowS) {
     return of(request.unit()).quote(request, holder, lifeMs, nowS);
   }
 
-  /** Stores a hold under its quote's digest, by which all coordinators look it up. */
+  /** Stores a capacity reservation under its quote's digest, so that all coordinators find it. */
   public void remember(int unit, Bytes32 quote, Hold hold) {
     of(unit).remember(quote, hold);
   }
@@ -215,7 +217,7 @@ public final class OfferService {
     of(unit).release(quote);
   }
 
-  /** Creates a queue whose fair shares include the jobs that this service assigned earlier. */
+  /** Creates a job queue. Its fair ordering counts each consumer's earlier assignments too. */
   public FairQueue queue(long reserveAfterMs) {
     return byJob.queue(reserveAfterMs);
   }

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 final class SharedHolds {
   private static final Logger LOG = LoggerFactory.getLogger(SharedHolds.class);
 
-  /** The limit on tracked quotes. The oldest beyond it are assumed to have expired. */
+  /** The most quotes tracked. Above this limit, the oldest quotes are assumed to have expired. */
   private static final int QUOTES_MAX = 100_000;
 
   private final Database database;
@@ -106,7 +106,6 @@ final class SharedHolds {
     return out;
   }
 
-  /** The added and the removed holds that other coordinators must be notified of. */
   record Changes(List<Row> fresh, Set<Bytes32> gone) {}
 
   /** Stores and announces the changes. A failure is only logged, as holds expire anyway. */

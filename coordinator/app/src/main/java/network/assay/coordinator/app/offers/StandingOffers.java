@@ -72,7 +72,7 @@ final class StandingOffers {
       refresh(device);
       return true;
     } catch (RuntimeException e) {
-      away.add(device); // Its capacity is unknown, so retry at the agent's next message.
+      away.add(device); // The device's capacity is unknown, so retry at the agent's next message.
       throw e;
     }
   }
@@ -96,8 +96,9 @@ final class StandingOffers {
   }
 
   /**
-   * Stores an offer without a check on chain, if the device's offer of the same class and price was
-   * checked after {@code checkedAfterMs}. Returns whether it was stored.
+   * Stores a renewed offer without checking it on chain. This is allowed only if the device is
+   * connected, and its previous offer has the same class and price and was checked after {@code
+   * checkedAfterMs}. Returns whether the offer was stored.
    */
   boolean renew(Standing fresh, long checkedAfterMs, long nowMs) {
     Offer offer = fresh.offer();
@@ -155,7 +156,6 @@ final class StandingOffers {
     }
   }
 
-  /** Removes the offer from memory and from the database. */
   void drop(Bytes32 offerHash) {
     database.run(tx -> Offers.drop(tx, offerHash));
     forget(offerHash);

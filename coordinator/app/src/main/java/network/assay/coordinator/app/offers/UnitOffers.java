@@ -104,8 +104,9 @@ final class UnitOffers {
   }
 
   /**
-   * Stores the offer without a check on chain if a similar one was checked recently, and returns
-   * whether it did. Agents repeat their offers often, and each check takes several RPC calls.
+   * Stores the offer without checking it on chain, if the device's previous offer has the same
+   * class and price and was checked recently. Returns whether the offer was stored. Agents resend
+   * their offers often, and each check takes several RPC calls.
    */
   private synchronized boolean renew(Standing offer, long nowMs) {
     return offers.renew(offer, nowMs - DeviceFacts.chainAgeMaxMs(offer.offer().device()), nowMs);

@@ -62,7 +62,6 @@ public final class ChainEvents {
    */
   public record Shown(JobCard card, JobOutcome outcome) {}
 
-  /** Rebuilds the job's on-chain record from its events. */
   public static Shown shown(Transaction tx, long jobId) {
     Fold fold = new Fold();
     of(tx, jobId).forEach(fold::add);
@@ -131,7 +130,9 @@ public final class ChainEvents {
     /** The part of {@link #paid} that the most recent verdict awarded. */
     BigInteger part = BigInteger.ZERO;
 
-    /** The time until which a refunded job can still be judged FRAUD; null if no stake is held. */
+    /**
+     * The time until which a refunded job can still be judged FRAUD; null if no stake is locked.
+     */
     @Nullable Long liableUntilS;
 
     JobState undisputed = JobState.NONE;
@@ -193,7 +194,7 @@ public final class ChainEvents {
           enter(JobState.DISPUTED, event, "resolveUntil");
         }
         case "DisputeResolved" -> rule(event, dated.atS());
-        default -> {} // Other events are informational.
+        default -> {} // Other events do not change the attempt's state.
       }
     }
 

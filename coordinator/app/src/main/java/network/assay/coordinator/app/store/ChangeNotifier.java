@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notifies every coordinator on the database, including this one, of changes (LISTEN/NOTIFY).
- * Notifications can be lost with a connection, so listeners also poll, and reload after a gap.
+ * Notifies all coordinators that share the database, including this one, of changes. It uses
+ * PostgreSQL's LISTEN/NOTIFY. Notifications are lost while the connection is down, so listeners
+ * also poll, and reload their state after a reconnect.
  *
  * <p>Notifications are sent in batches after the commit. A NOTIFY inside each transaction would
  * serialise all commits.
@@ -95,7 +96,7 @@ public final class ChangeNotifier implements AutoCloseable {
     listeners.remove(listener);
   }
 
-  /** Queues a notification; call it after the commit. */
+  /** Queues a notification. The caller must already have committed the change. */
   public void publish(String topic, Collection<String> ids) {
     if (pending.size() + ids.size() > PENDING_MAX) {
       pending.add(topic + " "); // An empty id means the whole topic.

@@ -36,8 +36,8 @@ public final class ConfirmedDevices {
   }
 
   /**
-   * Returns whether the device is confirmed in this GPU class. Returns false while a rental that
-   * made the device miss a challenge is still running (see {@link #excuse}).
+   * Returns whether the oracles have confirmed the device's GPU class. If the device missed a
+   * challenge because of a rental (see {@link #excuse}), returns false until that rental ends.
    */
   public static boolean has(Transaction tx, Address device, Bytes32 deviceClass) {
     return tx.sql(
@@ -51,7 +51,7 @@ public final class ConfirmedDevices {
   }
 
   /**
-   * Returns the confirmations for which an ended slot has not been checked yet.
+   * Returns the confirmations that are due to be checked for a missed challenge.
    *
    * @param nowS the chain's time
    * @param graceSlots the number of slots to wait after a slot's end before checking it
@@ -84,8 +84,9 @@ public final class ConfirmedDevices {
   }
 
   /**
-   * Keeps a confirmation whose device missed a challenge during a rental. Only one rental can
-   * excuse each confirmation, or a provider could keep any key confirmed by renting from itself.
+   * Renews a confirmation although its device missed a challenge, if the device was rented out at
+   * the time. Only one rental is accepted as an excuse per confirmation. Otherwise a provider could
+   * keep a device confirmed forever by renting it to itself.
    *
    * @return false if the device had no such rental
    */

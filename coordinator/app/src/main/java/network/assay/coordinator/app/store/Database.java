@@ -37,7 +37,7 @@ public final class Database implements AutoCloseable {
   private final HikariDataSource source;
   private final TransactionTemplate transactions;
 
-  /** Shared by all transactions: Spring binds each one's connection to its thread. */
+  /** The SQL client, shared by all transactions. Spring gives each thread its own connection. */
   private final Transaction client;
 
   private Database(@Nullable PostgresServer server, HikariDataSource source) {
@@ -45,7 +45,7 @@ public final class Database implements AutoCloseable {
     this.source = source;
     this.client = new Transaction(source);
     this.transactions = new TransactionTemplate(new QuietRollback(source));
-    // A transaction is durable when it returns, even if the caller is inside another one.
+    // Each transaction commits independently, even if it is nested inside another one.
     transactions.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
   }
 
@@ -128,7 +128,7 @@ public final class Database implements AutoCloseable {
     config.setConnectionTimeout(10_000);
     config.setRegisterMbeans(false);
     config.setPoolName("coordinator");
-    // Time out, as a crashed host never closes the connection. The URL can override this.
+    // Set a timeout, since a crashed host never closes its connections. The URL can override it.
     config.addDataSourceProperty("socketTimeout", "60");
     config.addDataSourceProperty("reWriteBatchedInserts", "true");
     // End idle transactions, so that a crashed coordinator does not keep rows locked.
@@ -187,12 +187,11 @@ public final class Database implements AutoCloseable {
     try {
       return work.get();
     } catch (DataAccessException | TransactionException e) {
-      // Spring's own message would repeat the whole statement.
+      // Pass on the cause, because Spring's own message contains the whole SQL statement.
       throw new StoreException("the database refused", e.getCause() == null ? e : e.getCause());
     }
   }
 
-  /** Returns whether the database is reachable now. */
   public boolean answers() {
     try (Connection connection = source.getConnection()) {
       return connection.isValid(2);

@@ -2,7 +2,10 @@ package network.assay.coordinator.app.store;
 
 import network.assay.contracts.protocol.Address;
 
-/** Ensures that all coordinators on a database use the same chain, market and matcher. */
+/**
+ * Ensures that all coordinators that share a database use the same chain, market contract and
+ * coordinator key (the matcher).
+ */
 public final class DeploymentIdentity {
   private DeploymentIdentity() {}
 

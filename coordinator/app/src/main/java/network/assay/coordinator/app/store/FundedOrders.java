@@ -27,8 +27,8 @@ public final class FundedOrders {
   }
 
   /**
-   * Stores the events of jobs whose orders have not been submitted here. Once another coordinator
-   * assigns such a job, its events are deleted.
+   * Stores the events of jobs that are funded on chain but whose orders this coordinator has not
+   * received. If another coordinator assigns such a job to a device, the job's events are deleted.
    */
   public static void keep(Transaction tx, List<JobEvent> strangers, long atS) {
     if (strangers.isEmpty()) {

@@ -124,7 +124,8 @@ final class HardwareText {
         ask.computeCapabilityMin(),
         Tee.of(ask.tee()),
         Objects.requireNonNullElse(
-            ask.reputationMin(), 0), // Rows from older versions lack this field and those below it.
+            // Rows written by older versions lack this field and the following fields.
+            ask.reputationMin(), 0),
         Objects.requireNonNullElse(ask.confirmed(), false),
         addresses(ask.avoided()),
         new OwnerAsk(

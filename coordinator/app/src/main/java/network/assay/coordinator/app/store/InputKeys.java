@@ -24,7 +24,7 @@ public final class InputKeys {
   @SuppressWarnings("ArrayRecordComponent") // The record is never compared.
   public record Published(Bytes32 digest, InputKey key, Signature signature, byte[] evidence) {}
 
-  /** Stores a key unless it is already stored, and deletes the device's excess old keys. */
+  /** Stores a key if it is new, and keeps only the device's {@code OF_DEVICE_MAX} newest keys. */
   public static void put(Transaction tx, Published published) {
     InputKey key = published.key();
     tx.sql(

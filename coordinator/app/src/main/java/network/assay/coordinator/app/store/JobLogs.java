@@ -75,7 +75,6 @@ public final class JobLogs {
     return kept(tx, jobId).orElseThrow();
   }
 
-  /** Returns the job's snapshot, or empty if no receipt has been made yet. */
   public static Optional<Kept> kept(Transaction tx, long jobId) {
     return tx.sql("SELECT log, events FROM records WHERE job_id=?", jobId)
         .query((row, _) -> new Kept(row.getBytes(1), row.getBytes(2)))

@@ -63,7 +63,9 @@ public final class Jobs {
       return isMeteredWith(ContainerFeature.INTERRUPTIBLE);
     }
 
-    /** Returns whether the job is metered and has the feature; false without a specification. */
+    /**
+     * Returns whether the job is metered and has the feature. False if its specification is lost.
+     */
     public boolean isMeteredWith(ContainerFeature feature) {
       return isMetered() && spec.length > 0 && JobSpec.parse(spec).has(feature);
     }
@@ -102,7 +104,9 @@ public final class Jobs {
       return verdictCode == VerdictCode.OK.code() || verdictCode == VerdictCode.PARTIAL.code();
     }
 
-    /** Whether the job has a verdict that pays for no result, or was refunded without one. */
+    /**
+     * Whether the job's verdict is neither OK nor PARTIAL, or it was refunded without a verdict.
+     */
     public boolean isRefunded() {
       return verdictCode == 0 ? state == JobState.REFUNDED : !isPaid();
     }
@@ -232,7 +236,7 @@ public final class Jobs {
   }
 
   /**
-   * Selects the orders of a list.
+   * The criteria for listing orders.
    *
    * @param before the last order of the previous page
    */
@@ -287,7 +291,7 @@ public final class Jobs {
         .list();
   }
 
-  /** Paid attempts whose reported result has not been checked, the most urgent first. */
+  /** Returns paid attempts whose reported result has not been checked, earliest deadline first. */
   public static List<Attempt> unchecked(Transaction tx, int max) {
     return tx.sql(
             ATTEMPT
@@ -306,7 +310,7 @@ public final class Jobs {
         .update();
   }
 
-  /** Attempts without a verdict whose result was delivered before this time. */
+  /** Returns attempts that have no verdict, though their result arrived before {@code beforeMs}. */
   public static List<Attempt> unjudged(Transaction tx, long beforeMs, int max) {
     return tx.sql(
             ATTEMPT
@@ -370,7 +374,7 @@ public final class Jobs {
   }
 
   /**
-   * Counts the GPUs of an unshared device that jobs use or have been promised.
+   * Counts the device's GPUs that jobs use or are matched with. The device must not share GPUs.
    *
    * @param unit the offer's pricing unit; for per-second offers, interruptible jobs are not counted
    */
@@ -416,7 +420,6 @@ public final class Jobs {
         .single();
   }
 
-  /** Returns the devices of the order's attempts with a number below {@code before}. */
   public static Set<Address> devicesTried(Transaction tx, Bytes32 orderHash, int before) {
     return attempts(tx, orderHash).stream()
         .filter(a -> a.attempt() < before)

@@ -25,6 +25,8 @@ public final class Lease implements AutoCloseable {
   private volatile boolean held;
 
   /**
+   * Creates a handle without acquiring the lease.
+   *
    * @param holder an id of this process, which no later process reuses
    * @param term the time after which another coordinator may take over an unrenewed lease
    */
@@ -76,7 +78,10 @@ public final class Lease implements AutoCloseable {
     };
   }
 
-  /** Returns the fencing token, which grows with each new holder. Valid while {@link #held}. */
+  /**
+   * Returns the fencing token, a counter that grows whenever the lease changes its holder. The
+   * value is valid only while {@link #held} is true.
+   */
   public long fence() {
     return fence;
   }

@@ -8,8 +8,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** One coordinator's leases on the tasks that only one coordinator may run at a time. */
 public final class LeaseManager implements AutoCloseable {
   /**
-   * The time until a dead coordinator's leases can be taken over. It is longer than the pauses of a
-   * loaded machine. A mistaken takeover is harmless: the old holder becomes a standby.
+   * The time until a dead coordinator's leases can be taken over. It exceeds the pauses of an
+   * overloaded machine. A needless takeover is harmless: the old holder just becomes a standby.
    */
   public static final Duration TERM = Duration.ofSeconds(5);
 
@@ -78,7 +78,6 @@ public final class LeaseManager implements AutoCloseable {
     return hasSuccessor;
   }
 
-  /** Releases all leases, so that another coordinator can take over at once. */
   @Override
   public void close() {
     presence.close();

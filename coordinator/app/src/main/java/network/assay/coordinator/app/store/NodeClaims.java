@@ -13,7 +13,7 @@ import network.assay.coordinator.match.Hardware;
  */
 public record NodeClaims(
     Hardware hardware, List<String> uuids, String driver, List<String> engines) {
-  /** The claims assumed for an older agent that sends none. */
+  /** The default for an older agent that does not describe its node. */
   public static final NodeClaims NOTHING =
       new NodeClaims(Hardware.UNKNOWN, List.of(), "", List.of());
 

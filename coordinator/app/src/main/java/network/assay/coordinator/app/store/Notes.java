@@ -34,8 +34,8 @@ public final class Notes {
   }
 
   /**
-   * Returns {@code one} or {@code other}, whichever is the phase of the job's more recent
-   * coordinator note. Returns "" if no such note exists.
+   * Returns the phase of the job's latest coordinator note whose phase is {@code one} or {@code
+   * other}. Returns "" if no such note exists.
    */
   public static String last(Transaction tx, long jobId, String one, String other) {
     List<String> newest =

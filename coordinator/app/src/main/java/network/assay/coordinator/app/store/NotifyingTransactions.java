@@ -3,15 +3,10 @@ package network.assay.coordinator.app.store;
 import network.assay.contracts.client.store.Transactions;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Wraps transactions so that a callback runs after each commit.
- *
- * @param committed runs once the transaction's writes are durable
- */
+/** Wraps transactions so that the callback {@code committed} runs after each commit. */
 public record NotifyingTransactions(Transactions transactions, Runnable committed)
     implements Transactions {
 
-  /** Creates an adapter from the database to {@code Transactions}, without a callback. */
   public NotifyingTransactions(Database database) {
     this(
         new Transactions() {

@@ -19,9 +19,10 @@ public final class OrderBatchWriter {
    *
    * @param offer the offer chosen for its first attempt
    * @param note the first entry of its timeline
-   * @param open the outbox entry of the transaction that opens the job
+   * @param open the outbox entry of the chain transaction that creates the job
    * @param hardware the hardware requirements, which also apply to later attempts
-   * @param openAfter how long that transaction waits for {@link Outbox#replace}; zero for no wait
+   * @param openAfter how long to delay that transaction so that {@link Outbox#replace} can change
+   *     it
    */
   public record NewOrder(
       Job job,
