@@ -33,7 +33,7 @@ final class Readings {
     return number(text, factor, UNKNOWN_U64);
   }
 
-  /** Converts bytes to KiB, and preserves the marker for an unknown value. */
+  /** Converts bytes to KiB. The value {@code UNKNOWN_U64} is returned unchanged. */
   static long kib(long bytes) {
     return bytes == UNKNOWN_U64 ? UNKNOWN_U64 : bytes >>> 10;
   }

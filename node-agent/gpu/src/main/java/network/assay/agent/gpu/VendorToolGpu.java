@@ -18,7 +18,6 @@ final class VendorToolGpu implements Gpu {
   private static final int PRINTED_BYTES_MAX = 1 << 20;
   private static final int TIMEOUT_S = 10;
 
-  /** Runs a command and returns its standard output. */
   interface Run {
     String of(List<String> command) throws IOException;
   }

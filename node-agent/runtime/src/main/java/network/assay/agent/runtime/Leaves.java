@@ -15,7 +15,7 @@ public final class Leaves {
 
   private Leaves() {}
 
-  /** Returns a unit's concatenated work leaves, each {@link #workLeafBytes} bytes long. */
+  /** Concatenates the work leaves of a passage's tokens, each {@link #workLeafBytes} bytes long. */
   public static byte[] work(UnitWork unit) {
     Bytes out = Bytes.start();
     for (int token = 0; token < unit.rows().length; token++) {
@@ -36,7 +36,7 @@ public final class Leaves {
     return (resultLeaf.length - RESULT_HEADER) / Float.BYTES;
   }
 
-  /** Returns the bytes of a result leaf's vector, as they appear in the result plaintext. */
+  /** Returns the embedding vector in a result leaf, as the bytes of the unencrypted result. */
   static byte[] vector(byte[] resultLeaf) {
     return Arrays.copyOfRange(resultLeaf, RESULT_HEADER, resultLeaf.length);
   }

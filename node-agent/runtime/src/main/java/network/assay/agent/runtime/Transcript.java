@@ -37,7 +37,7 @@ public final class Transcript {
   }
 
   /**
-   * Builds the trees, reading each stored unit once.
+   * Builds the trees from the stored units. A unit is one input passage.
    *
    * @param units returns the unit with a given index, from 0 to {@code count} − 1
    */
@@ -86,7 +86,7 @@ public final class Transcript {
     return out.array();
   }
 
-  /** Returns one row and its unit's embedding, with the Merkle paths of both. */
+  /** Returns one activation row and its passage's embedding, with the Merkle paths of both. */
   public OpenedRow open(int row) {
     if (row < 0 || row >= rowCount()) {
       throw new ProtocolException("OUT_OF_RANGE", "a row below " + rowCount(), row);

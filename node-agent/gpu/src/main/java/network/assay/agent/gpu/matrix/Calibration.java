@@ -97,9 +97,9 @@ public record Calibration(
   }
 
   /**
-   * Finds a number of rounds whose computation takes at least {@code lastsMs} in two consecutive
-   * runs, without a memory fill. The first run alone would mislead, because a GPU first allocates
-   * its buffers and Java's first rounds are ten times slower.
+   * Finds a number of rounds whose computation takes at least {@code lastsMs}, without a memory
+   * fill. The duration is measured twice, because the first run is slow: a GPU first allocates its
+   * buffers, and the JVM has not warmed up yet.
    */
   private static int rounds(MatrixEngine engine, Wish wish, LongSupplier nanoTime) {
     long rounds = ROUNDS_MIN;

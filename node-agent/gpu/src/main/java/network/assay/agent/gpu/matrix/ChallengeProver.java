@@ -63,7 +63,6 @@ public final class ChallengeProver implements AutoCloseable {
     }
   }
 
-  /** Returns the commitment that the device signs. */
   public ChallengeCommit commit() {
     return commit;
   }

@@ -16,7 +16,8 @@ import network.assay.contracts.protocol.work.MatrixRoots;
 
 /**
  * Base class of the matrix engines that run on the agent's CPU. Subclasses implement the
- * multiplication. Only the product's Merkle leaves are kept: n²/2 bytes instead of 4·n².
+ * multiplication. To save memory, a round keeps the Merkle leaves of the n × n product (n²/2 bytes)
+ * instead of its entries (4·n² bytes).
  */
 public abstract class CpuEngine implements MatrixEngine {
   /**
@@ -29,7 +30,10 @@ public abstract class CpuEngine implements MatrixEngine {
 
   CpuEngine() {}
 
-  /** Computes the given rows of the product. Each piece has a multiple of 64 entries. */
+  /**
+   * Computes the given rows of the matrix product and passes them to {@code pieces}, in parts whose
+   * length is a multiple of 64 entries.
+   */
   abstract void product(Operands operands, List<Integer> rows, Pieces pieces);
 
   @Override
@@ -156,7 +160,7 @@ public abstract class CpuEngine implements MatrixEngine {
 
     @Override
     public void close() {
-      // The garbage collector frees the array.
+      // Nothing to release: the garbage collector frees the array.
     }
   }
 }

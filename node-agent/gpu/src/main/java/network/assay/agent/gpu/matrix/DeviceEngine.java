@@ -20,7 +20,7 @@ import network.assay.contracts.protocol.work.OperandGenerator.Matrix;
 
 /** Runs matrix rounds and memory fills on a GPU. Only each round's 32-byte root is copied back. */
 public final class DeviceEngine implements MatrixEngine {
-  /** The ids of the two input matrices. The key that generates a row depends on this id. */
+  /** The ids of the two input matrices. A row's pseudorandom entries depend on its matrix's id. */
   private static final int A = 0;
 
   private static final int B_TRANSPOSED = 1;
@@ -29,7 +29,7 @@ public final class DeviceEngine implements MatrixEngine {
   private final Lock turn = new ReentrantLock(true);
   private Optional<Workspace> workspace = Optional.empty();
 
-  /** The operands whose matrix B the last {@link #multiply} left in the workspace. */
+  /** The operands whose matrix B is still on the GPU, so that {@link #multiply} can reuse it. */
   private Optional<Operands> right = Optional.empty();
 
   DeviceEngine(Accelerator card) {

@@ -10,7 +10,10 @@ import network.assay.agent.gpu.matrix.Accelerator.Buffer;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.challenge.MemoryFill;
 
-/** The GPU memory filled for a challenge, and its Merkle tree, which needs 1/32 as much again. */
+/**
+ * The GPU memory filled for a challenge, and its Merkle tree. The tree takes additional memory,
+ * 1/32 of the filled size.
+ */
 record DeviceMemory(Accelerator card, Buffer labels, DeviceTree tree)
     implements MatrixEngine.FilledMemory {
 

@@ -15,7 +15,10 @@ import network.assay.contracts.protocol.matrix.Operands;
  * succeeds.
  */
 public final class EngineMultiplier implements Multiplier, AutoCloseable {
-  /** Product entries per engine call (16 MiB), so that one job does not block others for long. */
+  /**
+   * The most matrix entries to compute per engine call (16 MiB). The limit keeps one job from
+   * blocking the others for long.
+   */
   private static final int ENTRIES_AT_ONCE = 1 << 22;
 
   private static final int RUNS_MEASURED = 4;
@@ -40,9 +43,9 @@ public final class EngineMultiplier implements Multiplier, AutoCloseable {
   }
 
   /**
-   * Returns a cautious estimate of the speed, in scalar multiplications per second. It takes the
-   * best of several runs, because the first runs allocate and compile. It then halves that speed,
-   * because real jobs may have to share the machine.
+   * Returns a cautious estimate of the speed, in scalar multiplications per second. The estimate is
+   * half the best of several runs: the first runs are slowed by allocation and compilation, and
+   * real jobs may have to share the machine.
    */
   private long measure(LongSupplier nanoTime) {
     int n = engine.isCard() ? SIZE_MEASURED_ON_CARD : SIZE_MEASURED;
@@ -57,7 +60,6 @@ public final class EngineMultiplier implements Multiplier, AutoCloseable {
     return Math.max(1, (long) (0.5e9 * rows.size() * n * n / tookNs));
   }
 
-  /** Returns the engine's name and estimated speed, for display. */
   public String describe() {
     return engine.describe() + ", " + productsPerS / 1_000_000 + " million products a second";
   }
@@ -78,7 +80,7 @@ public final class EngineMultiplier implements Multiplier, AutoCloseable {
     try {
       rows(operands, List.copyOf(rows), sink);
     } finally {
-      engine.rest(); // a GPU challenge needs all of the GPU's memory
+      engine.rest(); // free the cached buffers, as a GPU challenge needs all GPU memory
     }
   }
 

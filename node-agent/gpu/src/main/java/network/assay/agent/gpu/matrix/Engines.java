@@ -65,8 +65,8 @@ public final class Engines {
   }
 
   /**
-   * Returns the fastest engine that opens. Every CUDA failure on a machine with NVIDIA's driver
-   * causes a warning, because a slower engine may qualify only for a lower GPU class.
+   * Returns the fastest engine that can be opened. Warns if NVIDIA's driver is installed but a CUDA
+   * engine fails, because a slower engine may qualify only for a lower GPU class.
    */
   static MatrixEngine best(
       Function<String, MatrixEngine> open,

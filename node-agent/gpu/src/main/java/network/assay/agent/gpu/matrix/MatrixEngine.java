@@ -19,8 +19,8 @@ public interface MatrixEngine extends AutoCloseable {
   String describe();
 
   /**
-   * Returns whether multiplication uses an optimized library. If a class is calibrated with a slow
-   * kernel, a weaker device with a faster kernel can pass as that class.
+   * Returns whether multiplication uses an optimized library. Calibration of a GPU class needs one:
+   * otherwise a weaker GPU with faster code could match the class's timings.
    */
   boolean isTuned();
 
@@ -68,7 +68,6 @@ public interface MatrixEngine extends AutoCloseable {
 
   /** Receives the row roots and the requested rows of a recomputed round. */
   interface Rows {
-    /** Receives the Merkle roots of all rows. */
     void roots(List<Bytes32> rowRoots) throws IOException;
 
     /** Receives the n entries of one requested row. */
@@ -79,7 +78,6 @@ public interface MatrixEngine extends AutoCloseable {
   interface FilledMemory extends AutoCloseable {
     Bytes32 root();
 
-    /** Returns the bytes of one chunk of the filled memory. */
     byte[] chunk(long number);
 
     /** Returns the Merkle path from a chunk's leaf up to the root. */

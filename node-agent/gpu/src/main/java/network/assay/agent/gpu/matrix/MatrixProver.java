@@ -88,7 +88,7 @@ public final class MatrixProver {
       this.round = round;
     }
 
-    /** Throws if the recomputed root differs from the first, which indicates faulty hardware. */
+    /** Throws if the round's recomputed root differs from the stored root: a hardware fault. */
     @Override
     public void roots(List<Bytes32> rowRoots) {
       tree = MatrixRoots.round(rowRoots);

@@ -70,7 +70,7 @@ final class OpenCl implements Accelerator {
       MemorySegment count = arena.allocate(JAVA_INT);
       MemorySegment platforms = arena.allocate(ADDRESS, NAMES_MAX);
       if (cl.call("clGetPlatformIDs", NAMES_MAX, platforms, count) != 0) {
-        return List.of(); // the loader returns an error if no driver is installed
+        return List.of(); // OpenCL returns an error if no driver is installed
       }
       int platformCount = Math.min(count.get(JAVA_INT, 0), NAMES_MAX);
       for (int p = 0; p < platformCount; p++) {

@@ -9,7 +9,8 @@ import network.assay.contracts.protocol.work.MatrixRoots;
 
 /**
  * The GPU buffers for multiplying n × n matrices. The product is computed a group of rows at a
- * time, so that the buffers fit next to a challenge's memory fill: 1.1 GiB at n = 16,384.
+ * time, to leave room for the memory that a GPU challenge fills. At n = 16,384, the buffers take up
+ * to 1.1 GiB.
  *
  * @param panel the number of product rows in one group
  * @param chunks a Merkle tree for each row of the current group

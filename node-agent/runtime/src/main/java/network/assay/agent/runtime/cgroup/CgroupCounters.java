@@ -18,7 +18,6 @@ import network.assay.agent.execute.container.Counters;
  * admin-guide/cgroup-v1 and cgroup-v2). A counter that cannot be read is left empty.
  */
 public final class CgroupCounters {
-  /** The names of the counter files of both cgroup versions. */
   public static final Set<String> FILES =
       Set.of(
           "cpuacct.usage",

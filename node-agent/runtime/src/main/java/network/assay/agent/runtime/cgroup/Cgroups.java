@@ -53,7 +53,7 @@ public final class Cgroups {
     try {
       Files.delete(group);
     } catch (DirectoryNotEmptyException e) {
-      // A child cgroup was created meanwhile. The kernel's own files never block removal.
+      // Ignore the failure: a child cgroup was created in the meantime.
     }
   }
 }

@@ -38,7 +38,7 @@ public final class ManualCgroup {
     return new ManualCgroup(ROOT, parent, name);
   }
 
-  /** Uses another root directory, so that tests can cover both cgroup versions. */
+  /** Returns a cgroup under the given root directory. Tests pass a directory of their own. */
   public static ManualCgroup below(Path root, String parent, String name) {
     return new ManualCgroup(root, parent, name);
   }

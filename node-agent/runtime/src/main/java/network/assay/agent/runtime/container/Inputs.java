@@ -53,7 +53,7 @@ final class Inputs {
     try {
       Files.createLink(file, existing);
     } catch (FileSystemException _) {
-      // The two folders are on different file systems.
+      // Hard links can fail, for example across file systems, so copy the file.
       Files.copy(existing, file);
     }
   }

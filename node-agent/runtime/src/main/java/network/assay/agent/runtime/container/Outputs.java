@@ -210,7 +210,7 @@ final class Outputs {
 
   private void below(SecureDirectoryStream<Path> folder, String prefix, Budget budget)
       throws IOException, RefusedException {
-    // Sorted, so that the same work gives the same list.
+    // Sort the entries, so that the same outputs are always listed in the same order.
     TreeMap<String, Path> paths = new TreeMap<>();
     for (Path child : folder) {
       if (paths.size() > budget.rule.filesMax() + FileNames.DEPTH_MAX) {
@@ -223,7 +223,7 @@ final class Outputs {
     }
   }
 
-  /** Returns the child's path after validating it. The limit on path depth also ends recursion. */
+  /** Validates an output's path and returns it. The depth limit also bounds the traversal. */
   private String validPath(String prefix, Path name) throws RefusedException {
     String text = Utf8Paths.text(name);
     String path = prefix + text;

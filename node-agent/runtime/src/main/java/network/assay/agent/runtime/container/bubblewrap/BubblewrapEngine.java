@@ -190,7 +190,7 @@ public final class BubblewrapEngine implements Engine {
     Files.writeString(
         part.resolve(CONFIGURATION), JsonMapper.shared().writeValueAsString(image.configuration()));
     synchronized (cache) {
-      // Several digests can name one image, and a container may be running on it.
+      // Keep an image that is already unpacked: a container may be using it under another digest.
       if (!isUnpacked(handle)) {
         Files.createDirectories(rootFs(handle).getParent());
         Files.move(part, rootFs(handle));
@@ -272,7 +272,7 @@ public final class BubblewrapEngine implements Engine {
     return new Launch.Started();
   }
 
-  /** The FIFO that blocks the container's start until its network is set up. Then it is deleted. */
+  /** Returns the FIFO on which the container waits until its network is set up. */
   private static Path gateFile(RunFolder folder) {
     return folder.path().resolve("gate");
   }
@@ -397,7 +397,7 @@ public final class BubblewrapEngine implements Engine {
     List<String> imageEnv = RunEnvironment.listed(config.path("Env"));
     for (String text : imageEnv) {
       int split = text.indexOf('=');
-      // A NUL would end the value, and the rest would be options for bubblewrap.
+      // Skip variables with a NUL: bubblewrap would parse the text after the NUL as options.
       if (split > 0 && text.indexOf('\0') < 0) {
         env.put(text.substring(0, split), text.substring(split + 1));
       }

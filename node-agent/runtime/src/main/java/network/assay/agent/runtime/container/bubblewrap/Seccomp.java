@@ -39,7 +39,7 @@ final class Seccomp {
   private static final int TIOCSTI = 0x5412;
   private static final int CLONE3 = 435;
 
-  /** A CPU architecture's audit code, and its numbers for clone, ioctl and the denied calls. */
+  /** A CPU architecture's AUDIT_ARCH constant and its system call numbers. */
   private record Machine(int audit, int cloneCall, int ioctlCall, List<Integer> refused) {}
 
   /** The denied system calls whose numbers are the same everywhere: io_uring and the mount API. */

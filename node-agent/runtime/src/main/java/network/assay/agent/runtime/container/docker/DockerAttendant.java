@@ -18,14 +18,17 @@ import network.assay.agent.execute.container.Counters;
 import network.assay.agent.runtime.cgroup.CgroupCounters;
 
 /**
- * Monitors one running Docker container. It copies the log up to one byte past the limit, and
- * samples the cgroup's counters periodically, because they disappear with the container. Usage
- * after the last sample is not counted.
+ * Monitors one running Docker container. It copies the container's log to a file, and stops one
+ * byte past the size limit. It also samples the cgroup's counters periodically, because they
+ * disappear with the container. Usage after the last sample is not counted.
  */
 final class DockerAttendant implements AutoCloseable {
   private static final long SAMPLE_NS = 50_000_000L;
 
-  /** How long to wait for the log stream to end after the exit. Some engines never end it. */
+  /**
+   * How long to wait for the log stream to end after the container exits. Some Docker-compatible
+   * engines never end the stream.
+   */
   private static final long LOG_END_MS = 1_500;
 
   private static final long REREAD_MS = 120_000;

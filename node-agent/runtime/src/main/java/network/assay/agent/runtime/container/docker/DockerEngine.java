@@ -42,8 +42,9 @@ import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.support.AtomicWriter;
 
 /**
- * Runs containers through the Docker Engine API. Docker cannot hold a container before its first
- * instruction, so outbound connections are not supported, and devices are checked after the start.
+ * Runs containers through the Docker Engine API. Docker cannot pause a container before its first
+ * instruction, so the agent cannot set up a network or check devices beforehand. Outbound
+ * connections are therefore not supported, and devices are checked after the start.
  *
  * <p>Safety relies on Docker enforcing our limits and its default seccomp filter. Liveness relies
  * on Docker responding.

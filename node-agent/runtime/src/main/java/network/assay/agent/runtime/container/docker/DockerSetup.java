@@ -42,7 +42,7 @@ public record DockerSetup(DockerClient client, Optional<String> unfit, String de
   public static final String USER = "assay";
   private static final long OPEN_FILES_MAX = 1_024;
 
-  /** A generous nproc limit, because it is shared by all containers. Cgroups limit each job. */
+  /** The nproc limit. It is high because all containers share it; cgroups limit each job. */
   private static final long PROCESSES_MAX = 32_768;
 
   private static final int SHOWN_MAX = 500;
@@ -112,7 +112,7 @@ public record DockerSetup(DockerClient client, Optional<String> unfit, String de
         .toList();
   }
 
-  /** Writes a passwd file, because Docker runs containers as a user that no image lists. */
+  /** Writes a passwd file with the container's user, which the image does not know. */
   public static void writePasswd(RunFolder folder) throws IOException {
     String entry =
         USER + ":x:" + ContainerUser.OWNER + ":" + ContainerUser.OWNER + "::/tmp:/bin/sh\n";

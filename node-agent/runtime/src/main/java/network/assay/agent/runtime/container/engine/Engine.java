@@ -33,7 +33,6 @@ public interface Engine {
     return Set.of();
   }
 
-  /** Returns access to rented containers, or empty if the provider offers no rentals. */
   default Optional<RentedMachines> machines() {
     return Optional.empty();
   }
@@ -79,7 +78,7 @@ public interface Engine {
     return pid(folder).orElse(0);
   }
 
-  /** Begins to supervise a started or resumed run, which starts and restarts its services. */
+  /** Starts supervising a new or resumed run: starts its services and restarts them as needed. */
   default Supervision supervise(ContainerSpec spec, RunFolder folder)
       throws SandboxException, IOException, InterruptedException {
     return () -> {};
@@ -104,7 +103,7 @@ public interface Engine {
   /** Removes the container and the engine's state for it. Does nothing if it does not exist. */
   void remove(RunFolder folder) throws SandboxException, IOException, InterruptedException;
 
-  /** Returns the runs of all containers that are labelled with this agent's journal id. */
+  /** Returns the run ids of all containers that this agent created, identified by their label. */
   Set<RunId> mine() throws SandboxException, IOException, InterruptedException;
 
   /** A callback that receives the pid of a newly created container, to set up its network. */
@@ -113,7 +112,6 @@ public interface Engine {
     void made(long pid) throws SandboxException, IOException, InterruptedException;
   }
 
-  /** The result of an attempt to start a container. */
   sealed interface Launch {
     record Started() implements Launch {}
 

@@ -36,7 +36,7 @@ public final class Watch {
     return new Watch(System.nanoTime(), false);
   }
 
-  /** Returns a watch for a run that started at this wall-clock time, before an agent restart. */
+  /** Returns a watch for a run that began before the agent restarted, at time {@code wallMs}. */
   public static Watch resumed(long wallMs) {
     long elapsedMs = Math.max(0, System.currentTimeMillis() - wallMs);
     return new Watch(System.nanoTime() - elapsedMs * 1_000_000, true);

@@ -38,7 +38,6 @@ public final class Cdi {
     this.folders = List.copyOf(folders);
   }
 
-  /** Returns an instance for the directories that container engines read by default. */
   public static Cdi defaults() {
     return new Cdi(STANDARD);
   }
@@ -63,9 +62,7 @@ public final class Cdi {
     return names;
   }
 
-  /**
-   * A device's entry, and the CDI file that lists it. The file's edits apply to all its devices.
-   */
+  /** A device's entry ({@code entry}) and the whole CDI file that lists it ({@code spec}). */
   private record Device(Map<?, ?> spec, Map<?, ?> entry) {}
 
   private static Optional<Device> find(List<Map<?, ?>> specs, String name) {
@@ -80,7 +77,10 @@ public final class Cdi {
     return Optional.empty();
   }
 
-  /** Returns these devices' {@code containerEdits} in order, with file-wide edits only once. */
+  /**
+   * Returns the {@code containerEdits} of the named devices, in order. Edits that a CDI file
+   * declares for all of its devices are included only once.
+   */
   public List<Map<?, ?>> edits(List<String> names) throws SandboxException, IOException {
     List<Map<?, ?>> specs = specs();
     List<Map<?, ?>> all = new ArrayList<>();
@@ -117,7 +117,7 @@ public final class Cdi {
     return nodes;
   }
 
-  /** Returns the device nodes of this device alone, without those that its CDI file adds to all. */
+  /** Returns the nodes in a device's own entry, without the nodes shared by its whole CDI file. */
   public List<Node> ownNodes(String name) throws IOException {
     return find(specs(), name).map(device -> nodes(device.entry())).orElse(List.of());
   }

@@ -51,8 +51,8 @@ public final class Commands {
   }
 
   /**
-   * Runs a command and reads all its output. A nonzero exit code is returned, but incomplete output
-   * throws. A daemon that the command starts must not keep its stdout or stderr open.
+   * Runs a command and returns its exit code and output. Throws on a timeout or too much output,
+   * but not on a nonzero exit code. A daemon that the command starts must close stdout and stderr.
    */
   public static Answer run(Map<String, String> env, Duration timeout, List<String> command)
       throws SandboxException, InterruptedException {

@@ -85,7 +85,9 @@ public record ContainerHome(
         real, Files.readString(file), imageFolders, imageBytesMax, cacheBytesMax);
   }
 
-  /** Returns the folder for the image of {@code ControlRuns}, whose containers test the host. */
+  /**
+   * Returns the folder for the agent's own image, which {@code ControlRuns} tests the host with.
+   */
   public Path controlImages() {
     return state.resolve("control-images");
   }

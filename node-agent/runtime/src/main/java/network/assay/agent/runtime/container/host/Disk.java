@@ -122,7 +122,7 @@ public final class Disk {
     return lacksBytes(folder) || (inodes.ok() && inodes.out().strip().equals("0"));
   }
 
-  /** Records that the disk is full, because the job may delete files before it ends. */
+  /** Writes a marker file if the disk is full now, since the job may free space before it ends. */
   public static void noteIfFull(RunFolder folder) throws IOException {
     if (lacksBytes(folder) && !Files.exists(folder.diskWasFull())) {
       AtomicWriter.STATE.write(folder.diskWasFull(), "");

@@ -27,7 +27,10 @@ public final class Logs {
   private static final int COMPLAINT_BYTES_MAX = 2_000;
   private static final long DROP_TIMEOUT_NS = 20_000_000_000L;
 
-  /** Runs the command in the run's folder, because podman's conmon leaves files where it starts. */
+  /**
+   * The script that starts a command with its output redirected to the log's pipe. It changes to
+   * the run's folder first, because podman's conmon leaves files in its working directory.
+   */
   private static final String START = "cd \"${pipe%/*}\" && exec \"$@\" >\"$pipe\" 2>&1 </dev/null";
 
   private Logs() {}
@@ -70,7 +73,7 @@ public final class Logs {
         || Commands.run(Map.of(), END_TIMEOUT.multipliedBy(2), wait).ok();
   }
 
-  /** Returns a command that starts {@code inner} with its output in an existing container's log. */
+  /** Returns a command that runs {@code inner} and appends its output to a running job's log. */
   public static List<String> joined(RunFolder folder, List<String> inner) {
     return shell("pipe=$1; shift; " + START, List.of(folder.logPipe().toString()), inner);
   }
@@ -87,7 +90,7 @@ public final class Logs {
         : Optional.empty();
   }
 
-  /** Waits until the engine has written this many bytes to the log, and then empties the log. */
+  /** Discards the engine's own output: waits until the log has this size, then empties the log. */
   public static void drop(Path log, int bytes) throws IOException, InterruptedException {
     long endNs = System.nanoTime() + DROP_TIMEOUT_NS;
     while (!Files.exists(log) || Files.size(log) < bytes) {

@@ -14,12 +14,12 @@ public record RunFolder(RunId run, Path path) {
     return new RunFolder(run, runs.resolve(run.text()));
   }
 
-  /** Holds the specification's hash and the start time. Written before anything runs. */
+  /** A file with the specification's hash and the start time, written before anything runs. */
   public Path begun() {
     return path.resolve("begun");
   }
 
-  /** Exists once the container has been started. */
+  /** A marker file that exists once the container has been started. */
   public Path launched() {
     return path.resolve("launched");
   }
@@ -66,12 +66,12 @@ public record RunFolder(RunId run, Path path) {
     return disk().resolve("volumes");
   }
 
-  /** Files such as {@code hosts}, which podman would otherwise keep outside the limited disk. */
+  /** The folder for the container's /etc files, such as {@code hosts}, on the size-limited disk. */
   public Path etc() {
     return disk().resolve("etc");
   }
 
-  /** Exists once the disk has been seen full. */
+  /** A marker file that exists once the run's disk has been found full. */
   public Path diskWasFull() {
     return path.resolve("disk-full");
   }
@@ -86,22 +86,22 @@ public record RunFolder(RunId run, Path path) {
     return path.resolve("netns");
   }
 
-  /** Holds the process id of the run's slirp4netns. */
+  /** The pid file of slirp4netns, the process that connects the run to the internet. */
   public Path slirp() {
     return path.resolve("slirp");
   }
 
-  /** Holds the process id of the run's Nebula daemon, if the run is a node of a cluster. */
+  /** The pid file of the Nebula daemon, which connects the nodes of a cluster. */
   public Path nebula() {
     return path.resolve("nebula");
   }
 
-  /** A rental's SSH configuration, which is read-only inside. */
+  /** The folder with a rental's SSH configuration, mounted read-only in the container. */
   public Path access() {
     return path.resolve("access");
   }
 
-  /** Holds the result of the volume's last snapshot. */
+  /** A file with a status message about the last snapshot of a rental's volume. */
   public Path snapshots() {
     return path.resolve("snapshots");
   }
@@ -116,7 +116,7 @@ public record RunFolder(RunId run, Path path) {
     return path.resolve("unsaved");
   }
 
-  /** Exists while restic may hold a lock in the volume's repository. */
+  /** A marker file that exists while restic may have locked the volume's backup repository. */
   public Path resticLock() {
     return path.resolve("restic-lock");
   }
@@ -139,7 +139,7 @@ public record RunFolder(RunId run, Path path) {
     return path.resolve("log.pipe");
   }
 
-  /** Holds the engine's id for the container. */
+  /** A file with the id that the engine gave the container. */
   public Path engineId() {
     return path.resolve("engine-id");
   }
@@ -164,12 +164,12 @@ public record RunFolder(RunId run, Path path) {
     return path.resolve("runc");
   }
 
-  /** Holds the ids of the run's GPUs, one on each line, if the engine chose them. */
+  /** A file with the ids of the run's GPUs, one per line, if the engine chose them. */
   public Path assignedGpus() {
     return path.resolve("gpus");
   }
 
-  /** Holds the reason why the agent stopped the run. Written before the run is stopped. */
+  /** A file with the reason why the agent stopped the run, written before the run is stopped. */
   public Path stopped() {
     return path.resolve("stopped");
   }

@@ -102,7 +102,6 @@ public final class NetworkAccess implements AutoCloseable {
     return Optional.ofNullable(service);
   }
 
-  /** Returns the private network between a cluster's nodes, if this run is such a node. */
   public Optional<Overlay> overlay() {
     return overlay;
   }

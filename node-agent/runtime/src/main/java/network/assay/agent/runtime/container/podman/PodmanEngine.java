@@ -66,9 +66,7 @@ public final class PodmanEngine implements Engine {
 
   private final Map<String, PodmanServices.Image> images = new ConcurrentHashMap<>();
 
-  /**
-   * The CDI devices at startup. If one disappears, that is a host fault, not an unsupported job.
-   */
+  /** The CDI devices found at startup. If one of them disappears, the host is at fault. */
   private final Set<String> devicesAtStart;
 
   public PodmanEngine(ContainerHome home, PodmanSetup setup, Cdi cdi) throws IOException {
@@ -433,8 +431,8 @@ public final class PodmanEngine implements Engine {
   }
 
   /**
-   * Returns whether a supervised job is ending. From podman 5.3 on, the job's exit marker file is
-   * written only after {@link #holderState} has run the cleanup.
+   * Returns whether a job with supervised services has finished or been stopped. The exit marker
+   * cannot show this: podman 5.3 and later write it only after {@link #holderState} cleans up.
    */
   private static boolean isHolderEnding(RunFolder folder) {
     return Files.exists(folder.supervised())
@@ -442,8 +440,8 @@ public final class PodmanEngine implements Engine {
   }
 
   /**
-   * Returns the state of a supervised job's holder, the container that owns the namespaces but
-   * never starts. Podman records no exit for it, so this uses the runc wrapper's exit marker.
+   * Returns the state of a job's holder: a container that owns the services' namespaces but is
+   * never started. Podman records no exit for it, so the runc wrapper's marker file is checked.
    */
   private State holderState(RunFolder folder, String id, String[] state)
       throws SandboxException, IOException, InterruptedException {
@@ -451,7 +449,7 @@ public final class PodmanEngine implements Engine {
       return new State.Running();
     }
     if (state[0].equals("initialized")) {
-      // From 5.3 on, podman cleans up by itself only after a container that has started.
+      // Podman 5.3 and later do not clean up a container that was never started.
       Commands.Answer _ = podman.run("container", "cleanup", id);
     }
     int exitCode =
@@ -469,7 +467,7 @@ public final class PodmanEngine implements Engine {
     return isOf(id, state[3], "cmdline") || isOf(id, state[2], "cgroup");
   }
 
-  /** Returns whether podman's status has changed, as the container may just have exited. */
+  /** Queries the container's status again and returns whether it differs from {@code status}. */
   private boolean hasChanged(String id, String status)
       throws SandboxException, IOException, InterruptedException {
     Commands.Answer again = podman.tryInspect(id, "{{.State.Status}}");

@@ -49,7 +49,7 @@ record PodmanOptions(
                 PodmanSetup.GID_MAP));
     words.addAll(mounts(spec.options().setup().mounts()));
     if (spec.options().has(ContainerFeature.WRITABLE_ROOT)) {
-      // As in Docker, every user and every service can listen on a low port.
+      // As in Docker, let every user and service listen on ports below 1024.
       words.add("--sysctl=net.ipv4.ip_unprivileged_port_start=0");
     }
     return words;
@@ -128,7 +128,7 @@ record PodmanOptions(
     return words;
   }
 
-  /** Returns the privilege options. With a writable root, sudo works within the user namespace. */
+  /** Returns the privilege options. A job with a writable root file system may use sudo. */
   private List<String> privileges() {
     if (!spec.options().has(ContainerFeature.WRITABLE_ROOT)) {
       return List.of(
@@ -177,7 +177,7 @@ record PodmanOptions(
         "--memory-swap=" + limits.memoryBytes() + "b",
         "--pids-limit=" + limits.pidsMax(),
         "--cpus=" + String.format(Locale.ROOT, "%.3f", limits.cpuMillis() / 1_000.0),
-        // Podman mounts its default /dev/shm on the host, which delays the container's removal.
+        // Use a tmpfs for /dev/shm: podman's default is a host mount, which is slow to remove.
         "--ipc=none",
         "--tmpfs=/dev/shm:rw,nosuid,nodev,noexec,mode=1777,size="
             + (service.shmBytes() > 0 ? service.shmBytes() : limits.memoryBytes()));

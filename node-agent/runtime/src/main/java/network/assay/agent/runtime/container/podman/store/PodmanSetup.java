@@ -125,7 +125,7 @@ public final class PodmanSetup {
     return new PodmanSetup(home, volatileFolder, wrong(host), described);
   }
 
-  /** Deletes podman's container database, which holds the store's old path. Images are kept. */
+  /** Deletes podman's container database after the state folder has moved. Images are kept. */
   private void forgetOldPath() throws SandboxException, IOException {
     try (Stream<Path> runs = Files.list(home.runs())) {
       if (runs.anyMatch(
@@ -201,7 +201,7 @@ public final class PodmanSetup {
     return "assay-" + home.journalId();
   }
 
-  /** Returns containers.conf, with ulimits that root can set even without CAP_SYS_RESOURCE. */
+  /** Returns the text of containers.conf. Its ulimits stay within this process's hard limits. */
   private static String containersConf() throws IOException {
     long files = ProcessLimits.hardLimit("Max open files", FILES_MAX);
     // Podman lowers its own process limit to this value, and cannot raise it again.
@@ -293,7 +293,7 @@ public final class PodmanSetup {
                 "--events-backend=none",
                 "--log-level=error"));
     if (home.optIns().writableRoot() || WritableRoot.isInUse(home)) {
-      // Podman's own mount of its store would hide the layers that are moved to a job's disk.
+      // Keep podman from mounting its store, which would hide layers moved to a job's disk.
       command.add("--storage-opt=overlay.skip_mount_home=true");
     }
     command.addAll(words);
