@@ -41,7 +41,7 @@ public final class RimCheck {
   /**
    * A manifest with the result of its signature and chain checks.
    *
-   * @param problem the suffix of the first failed claim ("signature" or "chain"), or empty
+   * @param problem the check that failed, "signature" or "chain", or empty if both passed
    */
   record Checked(
       Rim rim,
@@ -210,7 +210,10 @@ public final class RimCheck {
     return mismatches(checked.rim(), report, true).isEmpty() ? 2 : 1;
   }
 
-  /** Returns the indexes whose measurement is missing or differs from the manifest. */
+  /**
+   * Returns the indexes of the measurements in which the report differs from the manifest, or which
+   * the report lacks. Index 35 is compared only if {@code nvdec0} is true.
+   */
   static List<Integer> mismatches(Rim rim, SpdmReport report, boolean nvdec0) {
     List<Integer> found = new ArrayList<>();
     rim.measurements()

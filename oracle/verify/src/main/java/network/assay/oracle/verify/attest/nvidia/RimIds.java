@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import network.assay.oracle.verify.attest.Family;
 
-/** Derives from a report the ids under which NVIDIA's service publishes its manifests. */
+/** Derives the ids of the reference manifests (RIMs) needed to check an attestation report. */
 public final class RimIds {
   private RimIds() {}
 
@@ -23,8 +23,8 @@ public final class RimIds {
   }
 
   /**
-   * Returns the driver manifest's ids. A Blackwell report names its chip family. For other reports,
-   * the ids depend on {@code chip}, which comes from the device's certificate.
+   * Returns the possible ids of the driver's manifest. They depend on the chip family. A Blackwell
+   * report may name that family. Otherwise {@code chip}, from the device's certificate, is used.
    */
   static List<String> driver(String chip, OpaqueData opaque, String version) {
     Optional<String> reported = opaque.text(OpaqueData.CHIP_INFO);

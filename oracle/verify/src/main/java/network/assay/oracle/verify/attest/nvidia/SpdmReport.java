@@ -133,7 +133,6 @@ public final class SpdmReport {
     return Arrays.copyOfRange(raw, 4, 4 + NONCE_BYTES);
   }
 
-  /** Returns the signed bytes: the request and the response without its signature. */
   public byte[] signed() {
     return Arrays.copyOf(raw, raw.length - SIGNATURE_BYTES);
   }
@@ -149,9 +148,9 @@ public final class SpdmReport {
   }
 
   /**
-   * Returns the measurement with a manifest's index. Manifests count from 0, and SPDM from 1.
+   * Returns one of the report's measurements, or empty if the report has none at that index.
    *
-   * @param index 0 to 254
+   * @param index 0 to 254, counted from 0 as in NVIDIA's manifests (SPDM counts from 1)
    */
   public Optional<byte[]> measurement(int index) {
     if (index < 0 || index + 1 >= INDEXES) {

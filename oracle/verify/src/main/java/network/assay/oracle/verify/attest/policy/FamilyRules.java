@@ -37,13 +37,16 @@ public record FamilyRules(
     boolean debugAllowed,
     Map<String, Long> limits) {
 
-  /** The TCB statuses that are acceptable without reviewing a particular enclave or machine. */
+  /** The default TCB statuses, which are safe to accept without reviewing a particular machine. */
   public static final Set<String> STATUSES = Set.of("UpToDate", "SWHardeningNeeded");
 
   /** The key in {@code limits} for the minimum number of GPU reports that a host must include. */
   public static final String DEVICES_MIN = "devices.min";
 
-  /** A key in {@code limits}. If above 0, a host's GPUs and switches must form one whole board. */
+  /**
+   * A key in {@code limits}. If its value is above 0, the GPUs and NVSwitches in a host's evidence
+   * must form one complete multi-GPU board.
+   */
   public static final String WHOLE_BOARD = "board.required";
 
   public FamilyRules {

@@ -9,7 +9,7 @@ import network.assay.oracle.verify.attest.Family;
  * has unlimited physical access to it. Ordered from weakest to strongest.
  */
 public enum PlatformGrade {
-  /** Proves nothing by itself, such as a bare event log or another verifier's result. */
+  /** The evidence proves nothing by itself, for example an event log without a signature. */
   NONE,
   /**
    * Boot measurements recorded by a chip outside the CPU (TPM). The machine's owner controls that
@@ -37,7 +37,6 @@ public enum PlatformGrade {
     };
   }
 
-  /** Returns the grade's name in policy documents. */
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -24,7 +24,7 @@ public record PolicyDocument(
     String name, String id, PlatformGrade gradeMin, Map<Family, FamilyRules> families) {
 
   /**
-   * The text that a policy must contain to allow debug mode. Its length prevents accidental use.
+   * The sentence that a policy must contain to allow debug mode, so that it is a deliberate choice.
    */
   public static final String DEBUG_SENTENCE =
       "accept evidence in debug mode, whose memory the host can read";
@@ -36,9 +36,9 @@ public record PolicyDocument(
   }
 
   /**
-   * Returns the command line's default policy, which oracles never use. It checks signatures,
-   * chains, TCB status, debug mode, freshness and revocation for every family. It does not compare
-   * measurements, and a claim reports that.
+   * Returns the command line's default policy. It checks signatures, chains, TCB status, debug mode
+   * and revocation for every family of evidence. It sets no age limit, and it does not compare
+   * measurements, so oracles must not use it.
    */
   public static PolicyDocument commandLineDefault() {
     EnumMap<Family, FamilyRules> families = new EnumMap<>(Family.class);
@@ -75,7 +75,6 @@ public record PolicyDocument(
     return family == Family.SNP ? Map.of("vmpl.max", 3L) : Map.of();
   }
 
-  /** Returns the subset of this policy that the family verifiers need. */
   public Policy toPolicy() {
     EnumMap<Family, Policy.Rules> rules = new EnumMap<>(Family.class);
     families.forEach((family, asked) ->

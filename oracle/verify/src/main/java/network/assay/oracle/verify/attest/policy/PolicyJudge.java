@@ -76,7 +76,10 @@ public final class PolicyJudge {
     claims.addAll(List.of(claim));
   }
 
-  /** Marks a claim as waived if the policy allows an expired signer or missing revocation data. */
+  /**
+   * Turns a claim about an expired manifest signer or missing revocation data into a passing claim,
+   * if the policy allows that defect. Returns any other claim unchanged.
+   */
   private static Claim waived(Claim claim, FamilyRules rules) {
     String name = claim.name();
     boolean expired =
@@ -93,7 +96,6 @@ public final class PolicyJudge {
         : claim;
   }
 
-  /** Fails evidence that reports debug mode, unless the policy allows debug mode. */
   private static void debug(Facts facts, FamilyRules rules, Claims claims) {
     if (!facts.debug().equals(Optional.of(true))) {
       return;

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record Reference(String name, Map<String, Expected> facts) {
 
-  /** The condition that one fact must meet. */
   public sealed interface Expected {
 
     boolean matches(String got);

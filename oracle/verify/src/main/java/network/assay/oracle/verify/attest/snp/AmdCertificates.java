@@ -40,7 +40,10 @@ final class AmdCertificates {
     return INTERMEDIATES;
   }
 
-  /** Returns the parsable certificates. Those in the collateral for the report's chip are first. */
+  /**
+   * Collects the certificates that may be needed to verify the report, skipping malformed ones.
+   * Certificates that the collateral stores under the report's chip id come first in the list.
+   */
   List<Cert> gather(
       SnpReport report, List<byte[]> delivered, List<byte[]> attachments, Collateral collateral) {
     List<Cert> found = new ArrayList<>();
@@ -71,7 +74,7 @@ final class AmdCertificates {
     try {
       CertTable.contents(raw).forEach(entry -> add(found, entry));
     } catch (AttestException e) {
-      // Not a certificate table after all. A missing certificate is reported later.
+      // Ignore a malformed table. If a needed certificate is missing, that is reported later.
     }
   }
 

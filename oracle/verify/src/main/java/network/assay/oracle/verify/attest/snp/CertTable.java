@@ -11,15 +11,15 @@ import network.assay.oracle.verify.attest.wire.ByteReader;
  * all-zero entry ends the table. The host controls the content, so it is untrusted.
  */
 final class CertTable {
-  /** Allows for the usual four entries (three certificates and a CRL) plus vendor additions. */
+  /** The entry limit. A usual table has four entries: three certificates and a CRL. */
   private static final int ENTRIES_MAX = 16;
 
   private static final int ENTRY_BYTES = 24;
 
-  /** An AMD certificate has about 1,400 bytes, and a revocation list somewhat more. */
+  /** The size limit of one entry's content. An AMD certificate has about 1,400 bytes. */
   private static final int CONTENT_BYTES_MAX = 64 << 10;
 
-  /** A real table takes only a few 4 kB pages. */
+  /** The size limit of a table. A real table takes only a few 4 kB pages. */
   private static final int TABLE_BYTES_MAX = 256 << 10;
 
   private CertTable() {}
@@ -36,7 +36,10 @@ final class CertTable {
     return offset >= 2 * ENTRY_BYTES && length > 0 && offset + length <= raw.length;
   }
 
-  /** Returns every entry's content. The GUIDs are ignored: chain verification finds each role. */
+  /**
+   * Returns the content of every entry. The entries' GUIDs are ignored, because chain verification
+   * determines which certificate is which.
+   */
   static List<byte[]> contents(byte[] table) {
     List<byte[]> found = new ArrayList<>();
     ByteReader reader = new ByteReader(table, "certificate table");

@@ -32,11 +32,6 @@ record EndorsementKey(
     return name.equals(VCEK) || name.equals(VLEK);
   }
 
-  /**
-   * Parses the certificate's AMD extensions.
-   *
-   * @throws AttestException if an extension is malformed
-   */
   static EndorsementKey of(Cert cert) {
     boolean vlek = cert.commonName().equals(VLEK);
     Optional<SnpProduct> product =
@@ -112,7 +107,7 @@ record EndorsementKey(
     return vlek ? VLEK : VCEK;
   }
 
-  /** Returns the prefix of the names of claims about this key. */
+  /** Returns the prefix for the names of this key's checks, as in "vcek.chain". */
   String claim() {
     return vlek ? "vlek" : "vcek";
   }

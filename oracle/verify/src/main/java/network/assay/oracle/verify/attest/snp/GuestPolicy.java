@@ -25,7 +25,6 @@ public record GuestPolicy(long bits) {
     return bit(19);
   }
 
-  /** Whether the guest is restricted to one CPU socket. */
   public boolean singleSocket() {
     return bit(20);
   }

@@ -36,7 +36,10 @@ record KeyChecks(
     Instant at) {
   private static final int LISTS_MAX = 4;
 
-  /** The strict rules suit AMD's chains, whose intermediates may issue only leaf certificates. */
+  /**
+   * The rules for verifying AMD's certificate chains, in which an intermediate CA may issue only
+   * leaf certificates.
+   */
   private static final Chains.Rules RULES = Chains.Rules.strict();
 
   /** Returns whether the key matches the report's product, chip and TCB version. */
@@ -175,7 +178,10 @@ record KeyChecks(
     revoked(claims, good, holding);
   }
 
-  /** Adds the item's CRL to {@code holding} if it is valid, and otherwise returns the reason. */
+  /**
+   * Adds the item's revocation list to {@code holding} if the list is valid. Otherwise returns the
+   * reason why it is invalid.
+   */
   private Optional<Chains.Invalid> list(
       Collateral.Item item, Chains.Valid good, List<Crl> holding) {
     try {

@@ -117,7 +117,7 @@ final class ReportChecks {
     prefixed(claims, "nonce", field, expectations.nonce());
   }
 
-  /** Checks that the field is the expected bytes padded with zeros, so it carries no other data. */
+  /** Checks that the report's field equals the expected bytes followed only by zeros. */
   private static void prefixed(Claims claims, String name, byte[] field, Optional<byte[]> wanted) {
     if (wanted.isEmpty()) {
       claims.holds(name, Hashes.hex(field), "any value (not required)");

@@ -17,7 +17,7 @@ record SnpEvidence(SnpReport report, List<byte[]> certificates) {
 
   private static final int HEX_MAX = 2 * SnpReport.BYTES + 64;
 
-  /** Cheaply tests whether the bytes may be SNP evidence. Every real report passes. */
+  /** Returns whether the bytes look like SNP evidence, without parsing them fully. */
   static boolean looksLike(byte[] raw) {
     if (raw.length < SnpReport.BYTES) {
       return false;
@@ -47,11 +47,6 @@ record SnpEvidence(SnpReport report, List<byte[]> certificates) {
     return true;
   }
 
-  /**
-   * Parses the evidence.
-   *
-   * @throws AttestException if it holds no report, or its certificate table is malformed
-   */
   static SnpEvidence read(byte[] raw) {
     if (looksHex(raw)) {
       return new SnpEvidence(SnpReport.of(unhex(raw)), List.of());
@@ -67,7 +62,7 @@ record SnpEvidence(SnpReport report, List<byte[]> certificates) {
     byte[] table = Arrays.copyOfRange(raw, SnpReport.BYTES, raw.length);
     SnpReport report = SnpReport.of(Arrays.copyOf(raw, SnpReport.BYTES));
     if (zeros(table)) {
-      // The buffer was larger than the report, or the host supplied no certificates.
+      // Only zero padding follows the report, so there is no certificate table.
       return new SnpEvidence(report, List.of());
     }
     return new SnpEvidence(report, new ArrayList<>(CertTable.contents(table)));

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Rebuilds a binary SNP report from its fields in JSON. It reads the format of Rust libraries
- * (numbers, byte arrays, TCB versions by component) and of Go's (protobuf JSON: numbers, base64,
- * TCB versions as one number). Any difference from the original bytes fails the signature check.
+ * Rebuilds a binary SNP report from its fields in JSON. Two formats are supported. Rust libraries
+ * write byte arrays, and TCB versions by component. Go libraries write protobuf JSON, with base64
+ * and TCB versions as one number. A wrongly rebuilt report fails its signature check.
  */
 public final class SnpJson {
   private static final int LITTLE = 8;
@@ -170,7 +170,7 @@ public final class SnpJson {
         return;
       }
     }
-    // Go's messages omit fields whose value is zero.
+    // A missing field stays zero, because Go libraries omit fields whose value is zero.
   }
 
   private void optional(int at, String name) {
@@ -242,7 +242,10 @@ public final class SnpJson {
     return found;
   }
 
-  /** Decodes hex or base64, chosen by length, since base64 such as "AAAA" is also valid hex. */
+  /**
+   * Decodes the text as hex if it has two characters per expected byte, and otherwise as base64.
+   * The length must decide, because base64 such as "AAAA" is also valid hex.
+   */
   private static byte @Nullable [] text(String text, int width) {
     String digits = text.startsWith("0x") ? text.substring(2) : text;
     try {

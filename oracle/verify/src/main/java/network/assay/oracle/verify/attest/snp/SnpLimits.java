@@ -18,12 +18,14 @@ public record SnpLimits(Map<String, Long> limits) {
   private static final List<String> COMPONENTS =
       List.of("fmc", "bootloader", "tee", "snp", "microcode");
 
-  /** Model names by CPUID family, model and stepping. Each has its own microcode levels. */
+  /**
+   * The names of CPU variants with their own microcode patch levels. The key is the CPUID family,
+   * model and stepping in hex.
+   */
   private static final Map<String, String> VARIANTS =
       Map.of(
           "190102", "milan-x", "191102", "genoa-x", "19a002", "bergamo", "1a1000", "turin-dense");
 
-  /** Returns the names of all SNP limits that a policy may set. */
   public static Set<String> names() {
     Set<String> names =
         new HashSet<>(

@@ -28,7 +28,6 @@ public enum SnpProduct {
     this.fmc = fmc;
   }
 
-  /** Returns the product's name as it appears in AMD's certificates. */
   public String title() {
     return title;
   }

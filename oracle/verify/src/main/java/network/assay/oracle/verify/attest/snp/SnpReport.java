@@ -10,7 +10,6 @@ import network.assay.oracle.verify.attest.AttestException;
  * "ATTESTATION_REPORT structure".
  */
 public final class SnpReport {
-  /** The length of a report, including its signature. */
   public static final int BYTES = 0x4a0;
 
   /** The length of the signed part, which is everything before the signature. */
@@ -50,7 +49,6 @@ public final class SnpReport {
     return version >= 2 && version <= 5;
   }
 
-  /** GUEST_SVN, the guest's security version number. */
   public long guestSvn() {
     return u32(0x04);
   }
@@ -67,7 +65,10 @@ public final class SnpReport {
     return range(0x20, 16);
   }
 
-  /** Returns the guest privilege level (VMPL) of the report, or 0xffffffff for a host's request. */
+  /**
+   * Returns the privilege level (VMPL) that the guest requested the report for, or 0xffffffff if
+   * the host requested the report.
+   */
   public long vmpl() {
     return u32(0x30);
   }
@@ -76,7 +77,10 @@ public final class SnpReport {
     return u32(0x34);
   }
 
-  /** CURRENT_TCB, the running TCB version. No certificate attests to it. */
+  /**
+   * CURRENT_TCB, the patch levels of the firmware that is running. The signing key's certificate
+   * confirms only REPORTED_TCB, not this value.
+   */
   public long currentTcb() {
     return u64(0x38);
   }
@@ -89,7 +93,6 @@ public final class SnpReport {
     return u64(0x40);
   }
 
-  /** AUTHOR_KEY_EN, which is set if the report holds an author key's digest. */
   public boolean authorKey() {
     return (u32(0x48) & 1) != 0;
   }
@@ -142,7 +145,9 @@ public final class SnpReport {
     return u64(0x180);
   }
 
-  /** Returns the product for the report's CPUID; empty if unknown or before version 3. */
+  /**
+   * Returns the CPU product line. Empty if the CPUID is unknown or the report version is below 3.
+   */
   public Optional<SnpProduct> product() {
     return version() < 3
         ? Optional.empty()
@@ -159,7 +164,9 @@ public final class SnpReport {
             || (model >= 0xc0 && model <= 0xc7));
   }
 
-  /** The CPUID family, model and stepping, one byte each. They are zero before version 3. */
+  /**
+   * The CPUID family, model and stepping, one byte each. All zero if the report version is below 3.
+   */
   public byte[] cpuid() {
     return range(0x188, 3);
   }
@@ -201,19 +208,19 @@ public final class SnpReport {
     return range(0, SIGNED_BYTES);
   }
 
-  /** R of the signature, big-endian, 48 bytes. */
+  /** Returns the ECDSA signature's r value as 48 big-endian bytes. */
   public byte[] signatureR() {
     return reversed(SIGNED_BYTES);
   }
 
-  /** S of the signature, big-endian, 48 bytes. */
+  /** Returns the ECDSA signature's s value as 48 big-endian bytes. */
   public byte[] signatureS() {
     return reversed(SIGNED_BYTES + COMPONENT_BYTES);
   }
 
   /**
-   * Returns whether r and s fit P-384. Each has a 72-byte field whose upper 24 bytes must be zero,
-   * as must all bytes after the two fields.
+   * Returns whether the signature's padding is all zeros. The values r and s each use 48 bytes of a
+   * 72-byte field. The rest of both fields, and all bytes after them, are padding.
    */
   public boolean signatureWellFormed() {
     return zero(SIGNED_BYTES + 48, SIGNED_BYTES + COMPONENT_BYTES)

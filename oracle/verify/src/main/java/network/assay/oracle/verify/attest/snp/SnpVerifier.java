@@ -23,13 +23,12 @@ import network.assay.oracle.verify.attest.x509.LinkCache;
  * signing key and its match with the chip and TCB, the signature, and then the report's content.
  */
 public final class SnpVerifier implements FamilyVerifier {
-  /** Enough for the certificate chains of a thousand chips, about 5 MB. */
+  /** The size of each certificate cache: enough for a thousand chips, or about 5 MB. */
   private static final int CACHE_MAX = 1024;
 
   private final AmdCertificates certificates;
   private final LinkCache links;
 
-  /** Creates a verifier with its own cache of verified certificate signatures. */
   public SnpVerifier() {
     this(new LinkCache(CACHE_MAX));
   }
@@ -120,7 +119,10 @@ public final class SnpVerifier implements FamilyVerifier {
     return claims.noneFails();
   }
 
-  /** Selects a key of the report's type (VCEK or VLEK), preferring one for its chip and TCB. */
+  /**
+   * Selects the report's signing key among the certificates of its key type (VCEK or VLEK). A key
+   * that matches the report's chip and firmware levels is preferred.
+   */
   private static Optional<EndorsementKey> keyFor(SnpReport report, List<Cert> certs) {
     List<EndorsementKey> keys = new ArrayList<>();
     for (Cert cert : certs) {

@@ -36,7 +36,6 @@ public record TcbVersion(
         && microcode >= other.microcode;
   }
 
-  /** Whether all components are equal. The reserved bytes are ignored. */
   public boolean same(TcbVersion other) {
     return atLeast(other) && other.atLeast(this);
   }

@@ -37,7 +37,7 @@ final class AttestationKey {
   /** Cloud providers' intermediate CAs, built in so that evidence may omit them. */
   private static final List<Cert> KNOWN = known();
 
-  /** Cloud AK certificates only allow signing, and some of their CAs have no keyUsage. */
+  /** The chain rules. The leaf must allow signing, and every CA must allow certificate signing. */
   private static final Chains.Rules RULES =
       new Chains.Rules(Cert.KEY_DIGITAL_SIGNATURE, Set.of(), Set.of(), false, true);
 
@@ -54,7 +54,6 @@ final class AttestationKey {
     }
   }
 
-  /** Parses the certificates among the inputs and skips everything else. */
   static List<Cert> certificates(List<byte[]> raws) {
     List<Cert> found = new ArrayList<>();
     for (byte[] raw : raws) {
@@ -79,7 +78,7 @@ final class AttestationKey {
         found.add(Cert.parse(unpadded(der)));
       }
     } catch (AttestException e) {
-      // Not a certificate after all. A missing certificate is reported later.
+      // Ignore malformed input. If a needed certificate is missing, that is reported later.
       return List.of();
     }
     return found;
@@ -112,8 +111,9 @@ final class AttestationKey {
   }
 
   /**
-   * Checks the certificate of a key that the CPU already attests. The certificate is optional, but
-   * one that is expired, altered, revoked or issued for another use fails the claim.
+   * Checks the certificate of an attestation key that the CPU's report already attests. The check
+   * passes if the certificate is absent or its issuer is unknown or untrusted. It fails if the
+   * certificate is, for example, expired, altered or revoked.
    */
   static void beside(
       Claims claims,

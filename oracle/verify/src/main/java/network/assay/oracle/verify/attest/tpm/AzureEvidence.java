@@ -27,7 +27,6 @@ final class AzureEvidence {
 
   private AzureEvidence() {}
 
-  /** Returns whether the bytes look like a JSON object with the fields of a TPM quote. */
   static boolean looksLikeJson(byte[] raw) {
     int at = 0;
     while (at < raw.length && (raw[at] == ' ' || raw[at] == '\n' || raw[at] == '\r')) {
@@ -55,7 +54,6 @@ final class AzureEvidence {
         .ifPresent(version -> {
           throw new AttestException(REASON, "version " + version, "none, 1 or 2");
         });
-    // Any other fields are specific to the tools and are ignored.
     HclReport hcl = HclReport.read(bytes(either(node, "hcl_report", "report"), "report"));
     boolean snp = hcl.hardware() == HclReport.Hardware.SNP;
     JsonNode hardware = either(node, snp ? "vcek" : "td_quote", snp ? "vcek" : "td_quote");
@@ -67,7 +65,6 @@ final class AzureEvidence {
         .vouched(Optional.of(hcl), Optional.of(beside));
   }
 
-  /** Returns whether the object is in one of the formats of Azure's guest tools. */
   private static boolean known(JsonNode node) {
     JsonNode registers = node.get("pcrs");
     boolean alone = node.has("message") && registers != null && registers.isArray();
@@ -127,7 +124,10 @@ final class AzureEvidence {
     }
   }
 
-  /** Tests for an RSA signature followed by a quote, each with a little-endian length prefix. */
+  /**
+   * Returns whether the bytes look like an RSA signature followed by a quote, each with a
+   * little-endian length prefix.
+   */
   static boolean looksLikeBinary(byte[] raw) {
     if (raw.length < 400 || raw.length > 4096 || raw[2] != 0 || raw[3] != 0 || raw[7] != 0) {
       return false;

@@ -9,20 +9,21 @@ import network.assay.oracle.verify.attest.AttestException;
 import network.assay.oracle.verify.attest.eventlog.HashAlgorithm;
 
 /**
- * Parses the Attestation message of go-tpm-tools (proto/attest.proto). Its fields are: 1 AK public
- * area, 2 quotes (1 quote, 2 signature, 3 PCRs), 3 event log, 6 AK certificate, 7 its issuers.
+ * Parses the Attestation protobuf message of go-tpm-tools (proto/attest.proto). Field 1 is the
+ * attestation key, 2 the quotes, 3 the event log, 6 the key's certificate and 7 its issuers'
+ * certificates. Within a quote, field 1 is the message, 2 the signature and 3 the PCR values.
  */
 final class GoogleAttestation {
   private static final int QUOTES_MAX = 5;
   private static final int PCRS_MAX = 24;
 
-  // These fields hold the CPU's report as a nested protobuf message, not as raw bytes.
+  // The numbers of the protobuf fields for the CPU's report. This class does not parse them.
   private static final int SNP_ATTESTATION = 8;
   private static final int TDX_ATTESTATION = 9;
 
   private GoogleAttestation() {}
 
-  /** Returns whether the bytes start with field 1 holding an RSA or ECC public area. */
+  /** Returns whether the bytes start like an Attestation message, with an RSA or ECC key. */
   static boolean looksLike(byte[] raw) {
     int at = raw.length > 8 && raw[0] == 0x0a ? ((raw[1] & 0x80) == 0 ? 2 : 3) : -1;
     return at > 0

@@ -25,7 +25,7 @@ import network.assay.oracle.verify.attest.eventlog.TdxRegisters;
  * inside the VM) lists that key in its runtime data. The hardware report must contain the hash of
  * that data, and must pass SNP or TDX verification.
  *
- * @param beside the certificates of an SNP report, or the TDX quote
+ * @param beside the data delivered with the paravisor's report: SNP certificates or a TDX quote
  */
 record HclChecks(HclReport hcl, List<byte[]> beside, List<FamilyVerifier> verifiers) {
   private static final int SNP_REPORT_DATA = 0x50;

@@ -45,7 +45,6 @@ record HclReport(
     TDX
   }
 
-  /** Returns whether the bytes start with "HCLA" and are long enough for a report. */
   static boolean looksLike(byte[] raw) {
     return raw.length > 32 + HARDWARE_BYTES + FIXED_BYTES
         && raw[0] == 'H'
@@ -122,7 +121,10 @@ record HclReport(
     throw new AttestException(REASON, "hash " + id, "1 SHA-256, 2 SHA-384, 3 SHA-512");
   }
 
-  /** Returns the key "HCLAkPub". A duplicate is refused, as another parser might pick it. */
+  /**
+   * Returns the vTPM's attestation key, whose id in the JSON is "HCLAkPub". Two keys with that id
+   * are refused, because different parsers might choose different keys.
+   */
   private static VerifyKey key(JsonNode node) {
     JsonNode keys = node.get("keys");
     VerifyKey found = null;
@@ -168,7 +170,7 @@ record HclReport(
     }
   }
 
-  /** Returns whether the 64-byte report data is the runtime hash padded with zeros. */
+  /** Returns whether the hardware's report data equals {@code runtimeHash} padded with zeros. */
   boolean boundBy(byte[] reportData) {
     byte[] padded = Arrays.copyOf(runtimeHash, reportData.length);
     return runtimeHash.length <= reportData.length

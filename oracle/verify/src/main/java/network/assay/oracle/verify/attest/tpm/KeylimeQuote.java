@@ -19,11 +19,6 @@ final class KeylimeQuote {
     return new String(raw, 1, 8, StandardCharsets.ISO_8859_1).equals("/1RDR4AY");
   }
 
-  /**
-   * Parses a quote in Keylime's format.
-   *
-   * @throws AttestException if a part is missing or is not base64
-   */
   static TpmEvidence read(byte[] raw) {
     String text = new String(raw, StandardCharsets.ISO_8859_1).strip();
     String[] parts = text.substring(1).split(":", 4);

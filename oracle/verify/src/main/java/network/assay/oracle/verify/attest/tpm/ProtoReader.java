@@ -67,7 +67,6 @@ final class ProtoReader {
     throw new AttestException("PROTOBUF", "a number of more than 63 bits", "fewer");
   }
 
-  /** Returns the contents of every length-delimited field with the given number. */
   List<byte[]> all(int number) {
     return fields.stream()
         .filter(field -> field.number() == number && field.wireType() == 2)

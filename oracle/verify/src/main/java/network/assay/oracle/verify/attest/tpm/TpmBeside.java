@@ -21,7 +21,8 @@ final class TpmBeside {
   private static final int RSA = 0x01;
   private static final int ECC = 0x23;
 
-  // tpm2-tools' format: a C struct TPML_PCR_SELECTION, a count, then lists of 8 digests.
+  // The sizes in a PCR file of tpm2-tools. The file holds a TPML_PCR_SELECTION struct, a count of
+  // lists, and then the lists, each with room for 8 digests.
   private static final int SELECTION_BYTES = 132;
   private static final int LIST_BYTES = 532;
   private static final int DIGEST_BYTES = 66;
@@ -64,7 +65,7 @@ final class TpmBeside {
     return found;
   }
 
-  /** Concatenates the digests of a tpm2-tools file. Returns no bytes for any other format. */
+  /** Concatenates the PCR values in a tpm2-tools file. Other formats give an empty array. */
   private static byte[] serialized(byte[] raw, int length) {
     int lists = (raw.length - SELECTION_BYTES - 4) / LIST_BYTES;
     if (lists < 1 || lists > LISTS_MAX || raw.length != SELECTION_BYTES + 4 + lists * LIST_BYTES) {
@@ -83,7 +84,7 @@ final class TpmBeside {
     return joined.toByteArray();
   }
 
-  /** Finds a PEM "PUBLIC KEY" attachment. Such a key verifies signatures but is not trusted. */
+  /** Finds a PEM "PUBLIC KEY" attachment. Nothing proves that such a key belongs to a TPM. */
   static Optional<VerifyKey> plainKey(List<byte[]> attachments) {
     for (byte[] raw : attachments) {
       boolean pem = raw.length > 64 && raw.length <= PUBLIC_BYTES_MAX && raw[0] == '-';
@@ -94,7 +95,6 @@ final class TpmBeside {
             return Optional.of(VerifyKey.ofSpki(keys.getFirst()));
           }
         } catch (AttestException e) {
-          // Not a valid public key, so try the next attachment.
         }
       }
     }
@@ -119,7 +119,7 @@ final class TpmBeside {
         try {
           return Optional.of(TpmPublic.read(area));
         } catch (AttestException e) {
-          // Not a public area after all, so try the next attachment.
+          // The attachment does not describe a key, so try the next one.
         }
       }
     }

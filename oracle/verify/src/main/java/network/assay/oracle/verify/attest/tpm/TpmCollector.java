@@ -12,7 +12,6 @@ import network.assay.oracle.verify.attest.eventlog.EventLog;
 final class TpmCollector {
   private TpmCollector() {}
 
-  /** Returns whether the bytes look like any supported format of TPM evidence. */
   static boolean looksLike(byte[] raw) {
     return isMessage(raw)
         || HclReport.looksLike(raw)
@@ -114,7 +113,7 @@ final class TpmCollector {
         try {
           return signature(raw, quote);
         } catch (AttestException e) {
-          // Not a signature after all, so try the next attachment.
+          // The attachment is not a valid signature, so try the next one.
         }
       }
     }
@@ -130,7 +129,6 @@ final class TpmCollector {
         && raw[2] == 0;
   }
 
-  /** Parses a TPMT_SIGNATURE or a raw signature. */
   static TpmSignature signature(byte[] raw, TpmQuote quote) {
     return structure(raw) ? TpmSignature.read(raw) : TpmSignature.plain(raw, quote);
   }

@@ -55,13 +55,20 @@ record TpmEvidence(
         unread);
   }
 
-  /** Returns a copy with the key, certificates, log and unsupported part found in the evidence. */
+  /**
+   * Returns a copy with the given attestation key, certificates and event log.
+   *
+   * @param part the name of an embedded hardware report whose format is not supported
+   */
   TpmEvidence with(
       Optional<TpmPublic> key, List<byte[]> certs, Optional<byte[]> log, Optional<String> part) {
     return new TpmEvidence(quotes, hcl, hardware, key, plainKey, certs, certs, log, part);
   }
 
-  /** Returns a copy with the given certificates. The other arguments fill only absent fields. */
+  /**
+   * Returns a copy whose candidate certificates are {@code certs}. Each other argument is used only
+   * if this evidence has no such value yet.
+   */
   TpmEvidence beside(
       Optional<HclReport> report,
       Optional<TpmPublic> key,
@@ -80,7 +87,7 @@ record TpmEvidence(
         unread);
   }
 
-  /** Returns the key that verifies the quotes, from the HCL report or the public area. */
+  /** Returns the key that verifies the quotes, from {@code hcl} or else {@code attestationKey}. */
   Optional<VerifyKey> key() {
     return hcl.map(HclReport::attestationKey).or(() -> attestationKey.map(TpmPublic::key));
   }

@@ -33,7 +33,10 @@ final class TpmJson {
   private static final int LEAF_MIN = 16;
   private static final int PCRS = 24;
 
-  /** A quote's header (0xFF, "TCG", type) in hex, base64, and base64 after a 2-byte length. */
+  /**
+   * The strings that reveal a quote in a text. Each is the quote's header (0xFF, "TCG", type) in
+   * hex or base64. The last is the base64 of a header that follows a 2-byte length.
+   */
   private static final List<String> MARKS =
       List.of("ff5443478018", "FF5443478018", "/1RDR4AY", "_1RDR4AY", "VENHgBgA");
 
@@ -46,7 +49,6 @@ final class TpmJson {
 
   private TpmJson() {}
 
-  /** Cheaply tests whether the bytes start like JSON and contain a quote's header. */
   static boolean looksLike(byte[] raw) {
     int at = 0;
     while (at < raw.length && (raw[at] == ' ' || raw[at] == '\n' || raw[at] == '\r')) {
@@ -235,7 +237,10 @@ final class TpmJson {
             values.isEmpty() ? TpmBeside.values(message, signed, leaves) : values));
   }
 
-  /** Collects PCR values from an array, an object keyed by index, or index-value objects. */
+  /**
+   * Collects PCR values. The JSON may be an array of values, an object keyed by PCR index, or an
+   * array of objects that each hold an index and a value.
+   */
   private static void registers(
       JsonNode node, TpmQuote quote, Map<HashAlgorithm, Map<Integer, byte[]>> into) {
     int position = 0;
@@ -287,8 +292,9 @@ final class TpmJson {
   }
 
   /**
-   * Stores a PCR value only if the quote selects it, because tools also output unquoted PCRs.
-   * Base64 zeros are also valid hex, so the decoding whose length fits a quoted bank is used.
+   * Stores one PCR value, unless the quote does not select that PCR (tools output those too). A
+   * string can be valid as both hex and base64, so its decoded length decides: it must equal the
+   * digest length of a quoted hash algorithm.
    */
   private static void register(
       int index, JsonNode node, TpmQuote quote, Map<HashAlgorithm, Map<Integer, byte[]>> into) {

@@ -11,10 +11,9 @@ import network.assay.oracle.verify.attest.x509.VerifyKey;
 /**
  * A TPMT_PUBLIC, the TPM's description of a public key.
  *
- * @param raw the encoded structure; the key's name is the name algorithm followed by its hash
- * @param nameAlgorithm the hash algorithm of the key's name
+ * @param nameAlgorithm the hash algorithm with which the TPM derives the key's name (its id) from
+ *     {@code raw}
  * @param attributes TPMA_OBJECT bits
- * @param key the public key
  */
 record TpmPublic(byte[] raw, HashAlgorithm nameAlgorithm, long attributes, VerifyKey key) {
   private static final int RSA = 0x0001;

@@ -27,8 +27,9 @@ import network.assay.oracle.verify.attest.x509.LinkCache;
 import network.assay.oracle.verify.attest.x509.VerifyKey;
 
 /**
- * Verifies TPM quotes. A quote is trusted only if its attestation key is. In Azure's confidential
- * VMs the CPU's report attests that key. Elsewhere it needs a certificate or a policy entry.
+ * Verifies TPM quotes. The attestation key that signed a quote must be trusted. In Azure's
+ * confidential VMs, the CPU's report attests that key. On other machines, the key needs a
+ * certificate or an entry in the policy.
  */
 public final class TpmVerifier implements FamilyVerifier {
   private final List<FamilyVerifier> hardware;
@@ -213,7 +214,7 @@ public final class TpmVerifier implements FamilyVerifier {
     claims.check("nonce", same && want.length > 0, got.toString(), Hashes.hex(want));
   }
 
-  /** Checks the expected report data against extraData, the only quote field that a guest sets. */
+  /** Checks that the first quote's extraData field equals the expected report data, if any. */
   private static void reportData(Claims claims, TpmEvidence read, Expectations expectations) {
     if (expectations.reportData().isPresent() && !read.quotes().isEmpty()) {
       byte[] got = read.quotes().getFirst().quote().extraData();

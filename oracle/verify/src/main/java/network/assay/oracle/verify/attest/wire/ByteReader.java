@@ -34,7 +34,6 @@ public final class ByteReader {
     return end - position;
   }
 
-  /** Returns the next unsigned byte without consuming it. */
   public int peek() {
     need(1);
     return bytes[position] & 0xff;
@@ -71,7 +70,6 @@ public final class ByteReader {
     return big(8);
   }
 
-  /** Reads the next {@code length} bytes into a new array. */
   public byte[] bytes(long length) {
     need(length);
     byte[] copy = Arrays.copyOfRange(bytes, position, position + (int) length);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Cert {
 
-  /** The size limit. Even device certificates with measurements stay below 8 kB. */
+  /** A certificate's size limit. Even device certificates with measurements stay below 8 kB. */
   public static final int BYTES_MAX = 16 << 10;
 
   public static final int KEY_DIGITAL_SIGNATURE = 0x80;
@@ -80,7 +80,10 @@ public final class Cert {
     tbs.end();
   }
 
-  /** Skips an issuer's or subject's unique id, a bit string that some vendors tag explicitly. */
+  /**
+   * Skips the optional issuerUniqueID (number 1) or subjectUniqueID (number 2) field. Both implicit
+   * and explicit ASN.1 tagging are accepted, because some vendors use the latter.
+   */
   private static void uniqueId(Der tbs, int number) {
     if (tbs.peek() == (0xa0 | number)) {
       Der wrapped = tbs.any();
@@ -127,7 +130,7 @@ public final class Cert {
     return der;
   }
 
-  /** SHA-256 of the bytes, lower-case hex. */
+  /** Returns the SHA-256 of the DER encoding, in lower-case hex. */
   public String sha256() {
     String known = sha256;
     if (known == null) {
@@ -141,17 +144,17 @@ public final class Cert {
     return serial;
   }
 
-  /** The issuer's name, DER. */
+  /** Returns the issuer's name in DER encoding. */
   public byte[] issuer() {
     return issuer;
   }
 
-  /** The subject's name, DER. */
+  /** Returns the subject's name in DER encoding. */
   public byte[] subject() {
     return subject;
   }
 
-  /** The subject's common name, or "" where there is none. */
+  /** Returns the subject's common name, or "" if the subject has none. */
   public String commonName() {
     String known = commonName;
     if (known == null) {
@@ -161,7 +164,7 @@ public final class Cert {
     return known;
   }
 
-  /** The issuer's common name, or "" where there is none. */
+  /** Returns the issuer's common name, or "" if the issuer has none. */
   public String issuerCommonName() {
     return commonName(issuer);
   }
@@ -184,17 +187,14 @@ public final class Cert {
     return key;
   }
 
-  /** The algorithm that this certificate is signed with. */
   public SignatureAlgorithm algorithm() {
     return algorithm;
   }
 
-  /** Whether issuer and subject are the same name. */
   public boolean selfIssued() {
     return Arrays.equals(issuer, subject);
   }
 
-  /** Whether the basicConstraints extension marks this certificate as a CA. */
   public boolean isCa() {
     return extensions.ca;
   }
@@ -219,7 +219,7 @@ public final class Cert {
     return Optional.ofNullable(extensions.values.get(oid));
   }
 
-  /** OIDs of extensions that are marked critical and are not understood here. */
+  /** Returns the OIDs of the critical extensions that this class does not support. */
   public Set<String> unknownCritical() {
     return extensions.unknownCritical;
   }
@@ -277,8 +277,9 @@ public final class Cert {
     private static final Set<String> UNDERSTOOD = Set.of("2.5.29.15", "2.5.29.19", "2.5.29.37");
 
     /**
-     * The OIDs of the unsupported name and policy constraints. They are treated as unknown critical
-     * extensions even if they are not marked critical, because they must not be ignored.
+     * The OIDs of the extensions for name and policy constraints, which this class does not
+     * support. They must not be ignored, so they count as unknown critical extensions even if they
+     * are not marked critical.
      */
     private static final Set<String> CONSTRAINTS = Set.of("2.5.29.30", "2.5.29.33", "2.5.29.36");
 

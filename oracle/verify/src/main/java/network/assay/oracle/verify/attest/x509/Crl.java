@@ -13,9 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** A parsed X.509 v2 revocation list (RFC 5280, 5), not a delta list. It is thread-safe. */
 public final class Crl {
 
-  /**
-   * The nominal size limit, about 25,000 entries. Input may be twice as large, to allow for PEM.
-   */
+  /** The size limit of a CRL: about 25,000 entries. The parser allows twice this size, for PEM. */
   public static final int BYTES_MAX = 1 << 20;
 
   private static final Set<String> UNDERSTOOD = Set.of("2.5.29.20", "2.5.29.35");
@@ -115,7 +113,7 @@ public final class Crl {
     return der;
   }
 
-  /** SHA-256 of the bytes, lower-case hex. */
+  /** Returns the SHA-256 of the DER encoding, in lower-case hex. */
   public String sha256() {
     String known = sha256;
     if (known == null) {
@@ -125,27 +123,25 @@ public final class Crl {
     return known;
   }
 
-  /** The issuer's name, DER. */
+  /** Returns the issuer's name in DER encoding. */
   public byte[] issuer() {
     return issuer;
   }
 
-  /** The issuer's common name, or "". */
+  /** Returns the issuer's common name, or "" if the issuer has none. */
   public String issuerCommonName() {
     return Cert.commonName(issuer);
   }
 
-  /** Returns the start of the list's validity period. */
   public Instant thisUpdate() {
     return thisUpdate;
   }
 
-  /** Returns the end of the list's validity period. */
   public Instant nextUpdate() {
     return nextUpdate;
   }
 
-  /** How many serial numbers are revoked. */
+  /** Returns the number of revoked certificates. */
   public int size() {
     return revoked.size();
   }

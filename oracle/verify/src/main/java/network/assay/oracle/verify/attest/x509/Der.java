@@ -41,7 +41,6 @@ public final class Der {
     return new Der(bytes, 0, 0, bytes.length);
   }
 
-  /** Creates a reader over the range {@code [from, to)} of the array. */
   public static Der of(byte[] bytes, int from, int to) {
     java.util.Objects.checkFromToIndex(from, to, bytes.length);
     return new Der(bytes, from, from, to);
@@ -99,7 +98,6 @@ public final class Der {
     return read(SEQUENCE);
   }
 
-  /** Skips the next element, which must have the given tag. */
   @CanIgnoreReturnValue
   public Der skip(int tag) {
     read(tag);
@@ -202,7 +200,6 @@ public final class Der {
     return bytes[value.from] != 0;
   }
 
-  /** Reads an octet string's contents. */
   public byte[] octets() {
     return read(OCTET_STRING).contents();
   }

@@ -15,7 +15,6 @@ import org.bouncycastle.math.ec.ECPoint;
  */
 public final class EcKey implements VerifyKey {
 
-  /** The supported elliptic curves. */
   public enum Curve {
     P256("1.2.840.10045.3.1.7", "secp256r1", 32),
     P384("1.3.132.0.34", "secp384r1", 48),
@@ -34,7 +33,7 @@ public final class EcKey implements VerifyKey {
       this.bytes = bytes;
     }
 
-    /** Returns the length in bytes of a coordinate, which is also that of r and of s. */
+    /** Returns the byte length of one coordinate. A signature's r and s each have this length. */
     public int bytes() {
       return bytes;
     }
@@ -113,7 +112,11 @@ public final class EcKey implements VerifyKey {
     return verifiesHash(VerifyKey.hash(algorithm, data, from, to), r, s);
   }
 
-  /** Verifies a signature of the hash given as r ‖ s, each big-endian and of the curve's size. */
+  /**
+   * Verifies an ECDSA signature over a hash.
+   *
+   * @param rs r followed by s, each big-endian and as long as one coordinate of the curve
+   */
   @CheckReturnValue
   public boolean verifiesRaw(byte[] hash, byte[] rs) {
     if (rs.length != 2 * curve.bytes) {

@@ -4,8 +4,8 @@ import network.assay.contracts.protocol.cache.LruCache;
 
 /**
  * A thread-safe cache of successful signature checks. An entry, or link, records that a certificate
- * or CRL was signed by a certain issuer's key. Failed checks are not cached, and validity, key
- * usage and revocation are checked on every use.
+ * or CRL was signed by a certain issuer's key. Failed checks are not cached. Callers must still
+ * check validity periods, key usage and revocation.
  */
 public final class LinkCache {
   private final int linksMax;
@@ -23,12 +23,10 @@ public final class LinkCache {
     this.links = new LruCache<>(linksMax);
   }
 
-  /** Returns an instance with caching disabled. */
   public static LinkCache none() {
     return new LinkCache(0);
   }
 
-  /** Whether {@code signer}'s key signed the certificate. */
   public boolean signed(Cert cert, Cert signer) {
     if (linksMax == 0) {
       return cert.signedBy(signer.key());
@@ -37,7 +35,6 @@ public final class LinkCache {
     return known(link) || remember(link, cert.signedBy(signer.key()));
   }
 
-  /** Whether {@code signer}'s key signed the list. */
   public boolean signed(Crl crl, Cert signer) {
     if (linksMax == 0) {
       return crl.signedBy(signer.key());

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * the certificate that the response covers, and the validity period.
  */
 public final class OcspResponse {
-  /** The size limit. A response with a responder's certificate has about 2 kB. */
+  /** A response's size limit. A response that includes a responder's certificate has about 2 kB. */
   public static final int BYTES_MAX = 64 << 10;
 
   /** The extended key usage of a delegated OCSP responder. */
@@ -62,7 +62,7 @@ public final class OcspResponse {
   }
 
   /**
-   * A status with the actual and the expected value.
+   * The result of checking a response, with the actual and expected values for error messages.
    *
    * @param until the response's expiry if the status is GOOD, otherwise the time of the check
    */
@@ -256,7 +256,7 @@ public final class OcspResponse {
   /**
    * Validates the response and returns the status of a certificate.
    *
-   * @param issuer the certificate's issuer, which must sign the response or delegate that
+   * @param issuer the certificate's issuer; it or its delegated responder must sign the response
    * @param asked the nonce that the response must echo; empty if the request had no nonce
    */
   public Answer judge(Cert cert, Cert issuer, Optional<byte[]> asked, Instant at) {

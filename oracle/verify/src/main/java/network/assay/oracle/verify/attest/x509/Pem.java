@@ -7,7 +7,10 @@ import java.util.Base64;
 import java.util.List;
 import network.assay.oracle.verify.attest.AttestException;
 
-/** A strict PEM parser (RFC 7468): one label, and only white space and NUL between blocks. */
+/**
+ * A strict PEM parser (RFC 7468). All blocks must have the same label, such as CERTIFICATE. Only
+ * white space and NUL bytes may appear between blocks.
+ */
 public final class Pem {
   private static final byte[] DASHES = "-----".getBytes(StandardCharsets.US_ASCII);
 

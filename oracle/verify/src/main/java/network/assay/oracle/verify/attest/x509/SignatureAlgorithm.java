@@ -15,7 +15,6 @@ public enum SignatureAlgorithm {
   RSA_PSS_SHA384("SHA-384", Kind.PSS),
   RSA_PSS_SHA512("SHA-512", Kind.PSS);
 
-  /** The signature scheme, independent of the hash algorithm. */
   enum Kind {
     ECDSA,
     PKCS1,

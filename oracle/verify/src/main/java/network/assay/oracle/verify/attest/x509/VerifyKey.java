@@ -28,7 +28,6 @@ public sealed interface VerifyKey permits EcKey, VerifyKey.Rsa, VerifyKey.Ed2551
   @CheckReturnValue
   boolean verifies(SignatureAlgorithm algorithm, byte[] data, int from, int to, byte[] signature);
 
-  /** Verifies a signature over the whole array. */
   @CheckReturnValue
   default boolean verifies(SignatureAlgorithm algorithm, byte[] data, byte[] signature) {
     return verifies(algorithm, data, 0, data.length, signature);
@@ -38,10 +37,10 @@ public sealed interface VerifyKey permits EcKey, VerifyKey.Rsa, VerifyKey.Ed2551
   String kind();
 
   /**
-   * Reads a SubjectPublicKeyInfo.
+   * Parses a public key from a DER SubjectPublicKeyInfo.
    *
-   * @throws AttestException for other curves, points off the curve, RSA below 2048 or above 8192
-   *     bits
+   * @throws AttestException unless it is a valid P-256, P-384 or P-521 key, or an RSA key of 2048
+   *     to 8192 bits
    */
   static VerifyKey ofSpki(byte[] spki) {
     Der outer = Der.of(spki);
@@ -204,7 +203,6 @@ public sealed interface VerifyKey permits EcKey, VerifyKey.Rsa, VerifyKey.Ed2551
     }
   }
 
-  /** Hashes the range {@code [from, to)} of the data with the algorithm's hash function. */
   static byte[] hash(SignatureAlgorithm algorithm, byte[] data, int from, int to) {
     MessageDigest digest = Hashes.messageDigest(algorithm.hash());
     digest.update(data, from, to - from);

@@ -12,9 +12,9 @@ import network.assay.oracle.verify.attest.AttestException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes inclusive (1.0, 1.1) and exclusive (1.0) canonical XML, without comments. An element is
- * refused if one of its ancestors has an "xml:" attribute, because versions 1.0 and 1.1 treat such
- * attributes differently. The versions are otherwise the same.
+ * Writes canonical XML without comments, in the inclusive form (versions 1.0 and 1.1) or the
+ * exclusive form. An element is refused if an ancestor has an "xml:" attribute. Versions 1.0 and
+ * 1.1 differ only in that case, so one implementation serves both.
  */
 public final class CanonicalXml {
 
@@ -94,7 +94,10 @@ public final class CanonicalXml {
     });
   }
 
-  /** Returns all namespaces in scope for the top element, and only new declarations below it. */
+  /**
+   * Returns the namespace declarations to write in the inclusive form. These are all namespaces in
+   * scope if none has been written yet, and otherwise the element's own declarations.
+   */
   private static SortedMap<String, String> inclusive(
       XmlElement element, Map<String, String> written) {
     return written.isEmpty() ? element.inScope() : new TreeMap<>(element.declared());

@@ -94,18 +94,17 @@ public final class XmlElement {
     return parent;
   }
 
-  /** Name without prefix. */
+  /** Returns the element's name without its namespace prefix. */
   public String local() {
     return local;
   }
 
-  /** Namespace of the name, empty for none. */
+  /** Returns the element's namespace URI, or "" if it has none. */
   public String uri() {
     String uri = resolve(prefix);
     return uri == null ? "" : uri;
   }
 
-  /** Whether this element has the given namespace URI and local name. */
   public boolean is(String uri, String name) {
     return local.equals(name) && uri().equals(uri);
   }
@@ -135,7 +134,6 @@ public final class XmlElement {
     return found;
   }
 
-  /** Returns the child elements with the given namespace URI and local name, in order. */
   public List<XmlElement> elements(String uri, String name) {
     List<XmlElement> found = new ArrayList<>();
     for (Object child : children) {
