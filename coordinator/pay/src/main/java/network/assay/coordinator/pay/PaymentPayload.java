@@ -31,7 +31,6 @@ public record PaymentPayload(
     return read(in, Keccak.hash(header.getBytes(UTF_8)));
   }
 
-  /** Parses a payment that was sent as a JSON object in a request body. */
   public static PaymentPayload read(JsonNode in) {
     return read(in, Keccak.hash(X402.JSON.writeValueAsBytes(in)));
   }

@@ -18,7 +18,6 @@ public record PaymentRequired(
     String mimeType,
     List<Requirements> accepts,
     String model) {
-  /** The JSON Schema of the payment-identifier extension. */
   private static final String IDENTIFIER_SCHEMA =
       """
       {"$schema":"https://json-schema.org/draft/2020-12/schema","type":"object","properties":\

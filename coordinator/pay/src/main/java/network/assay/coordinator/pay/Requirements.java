@@ -89,7 +89,7 @@ public record Requirements(
     extra.forEach(more::put);
   }
 
-  /** Parses the requirements that a client echoes. Malformed input gives INVALID_PAYMENT. */
+  /** Parses the requirements that a client sends back. Throws INVALID_PAYMENT if malformed. */
   public static Requirements read(JsonNode in) {
     SortedMap<String, String> extra = new TreeMap<>();
     JsonNode more = in.path("extra");

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param used a bit set in which bit i means that ticket {@code highest - i} is used
  */
 public record Tickets(long highest, long used) {
-  /** The window's size, which limits how far apart concurrent requests' tickets may be. */
+  /** The window's size. The ticket numbers of concurrent requests must differ by less. */
   public static final int SPREAD_MAX = 64;
 
   public static final Tickets NONE = new Tickets(0, 0);

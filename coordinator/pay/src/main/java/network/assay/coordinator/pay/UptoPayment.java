@@ -201,7 +201,10 @@ public record UptoPayment(
         .toArray();
   }
 
-  /** Returns the base units that settlement calldata transfers, or empty for other calls. */
+  /**
+   * Returns the amount in base units that a {@link #settle} call transfers, or empty if the
+   * calldata is for another function.
+   */
   public static Optional<BigInteger> moved(byte[] calldata) {
     boolean plain = begins(calldata, SETTLE);
     if (!plain && !begins(calldata, SETTLE_WITH_PERMIT)) {

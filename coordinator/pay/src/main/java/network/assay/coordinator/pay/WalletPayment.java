@@ -19,9 +19,8 @@ public sealed interface WalletPayment permits ExactPayment, UptoPayment {
   /**
    * Validates the payment, and returns its first x402 error, or empty if it is valid.
    *
-   * @param want the required payment
-   * @param nowS chain time
-   * @param pace sets how long the signature must remain valid
+   * @param nowS the chain time, in seconds
+   * @param pace the chain's block time, which sets how long the signature must remain valid
    * @param signatureCheck returns why the signature is invalid; called only if the terms are right
    */
   Optional<Fault> fault(

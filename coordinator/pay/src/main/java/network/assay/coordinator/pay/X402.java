@@ -28,7 +28,8 @@ public final class X402 {
                   .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                   .streamReadConstraints(
                       StreamReadConstraints.builder()
-                          .maxNestingDepth(16) // extensions embed a JSON Schema
+                          // leaves room for the JSON Schemas that extensions embed
+                          .maxNestingDepth(16)
                           .maxStringLength(HEADER_CHARS_MAX)
                           .maxNumberLength(80)
                           .build())
@@ -41,7 +42,7 @@ public final class X402 {
     return Base64.getEncoder().encodeToString(JSON.writeValueAsBytes(message));
   }
 
-  /** Decodes a header. Gives INVALID_PAYMENT if it is too long or not a JSON object in Base64. */
+  /** Decodes a header. Throws INVALID_PAYMENT if it is too long or not a JSON object in Base64. */
   static JsonNode decode(String header) {
     if (header.length() > HEADER_CHARS_MAX) {
       throw new ProtocolException(

@@ -137,7 +137,10 @@ public final class OutboxWorker implements AutoCloseable {
     }
   }
 
-  /** Marks a row as done. The thread that gets the lock commits all queued rows in batches. */
+  /**
+   * Queues a row to be marked as done. The thread that gets the lock writes all queued rows to the
+   * database, in batches.
+   */
   private void done(Claimed claimed, String txHash) {
     ended.add(new Done(claimed, txHash));
     while (!ended.isEmpty() && committing.tryLock()) {
@@ -197,8 +200,9 @@ public final class OutboxWorker implements AutoCloseable {
   }
 
   /**
-   * Returns the text that explains a failure. If the device of a metered job times out, the order
-   * is sent without the device's signature, so "WrongSigner" is reported as a timeout.
+   * Returns the text that explains a failure. The error "WrongSigner" on opening a metered job is
+   * reported as a timeout, because the order is sent without the device's signature if the device
+   * does not respond in time.
    */
   private static String detail(Entry entry, Failed failed) {
     boolean unaccepted =

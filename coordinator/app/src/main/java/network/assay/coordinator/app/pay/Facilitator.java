@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Implements x402's facilitator interface, for example for a gateway in front of this coordinator.
- * It accepts only payments of prices that this coordinator quoted, because it would otherwise pay
- * the gas for third parties.
+ * Implements x402's facilitator interface, which verifies and settles payments, for example for a
+ * gateway in front of this coordinator. It accepts only payments for this coordinator's own quotes,
+ * so that it does not pay gas for third parties.
  */
 public final class Facilitator {
   private static final Duration LOOK = Duration.ofMillis(40);
@@ -96,8 +96,8 @@ public final class Facilitator {
     try {
       Order order = order(paid, wanted);
       WalletPayment wallet = paymentService.checked(order, paid);
-      // Verification must not send a transaction, so the transfer is not checked for a wallet that
-      // is not deployed yet.
+      // Skip the transfer check if the wallet contract is not deployed yet, because verification
+      // must not send the deployment transaction.
       if (!paymentService.needsDeployment(wallet)) {
         Optional<Call> _ = paymentService.transfer(order, wallet, order.amount());
       }
@@ -111,7 +111,8 @@ public final class Facilitator {
   public record Settled(boolean known, ObjectNode response) {}
 
   /**
-   * Returns the order that the payment is for, after checking that it matches the order's terms.
+   * Returns the order that the payment is for, after checking the payment against the order's
+   * terms.
    */
   private Order order(PaymentPayload paid, Optional<Requirements> wanted) {
     Order order = paymentService.order(paid);

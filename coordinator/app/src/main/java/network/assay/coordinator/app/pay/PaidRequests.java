@@ -105,7 +105,6 @@ public final class PaidRequests {
     }
   }
 
-  /** Returns the payer's address if the request's bearer token is a non-zero wallet address. */
   public static Optional<Address> payerOf(HttpServletRequest request) {
     return Optional.ofNullable(request.getHeader("Authorization"))
         .filter(key -> key.startsWith("Bearer 0x") && key.length() == "Bearer ".length() + 42)
@@ -144,7 +143,10 @@ public final class PaidRequests {
     Object of(byte[] plaintext, long tokens, Proof proof);
   }
 
-  /** Prices a job order, or takes its payment. Answers 202 while the outcome is not known. */
+  /**
+   * Returns the price of a job order if the request is unpaid, and otherwise takes the payment. The
+   * response has status 202 if the outcome is still unknown at the timeout.
+   */
   public ResponseEntity<?> serve(Asked asked, Answer answer) {
     return serve(asked, answer, false);
   }
@@ -315,8 +317,8 @@ public final class PaidRequests {
   }
 
   /**
-   * Starts the response to a paid request. A header tells the client not to retry, because a retry
-   * would sign a new payment.
+   * Builds the status and headers of the response to a paid request. One header tells the client
+   * not to retry, because a retry would sign a new payment.
    */
   private ResponseEntity.BodyBuilder paid(
       int status, Payment payment, String network, Progress progress) {

@@ -31,9 +31,9 @@ import network.assay.coordinator.app.store.Transaction;
 import network.assay.coordinator.match.HardwareAsk;
 
 /**
- * Advances payments from transfer to order to result, and refunds the funds that no order took. A
- * waiting request advances its own payment, and a background loop advances the others. Every step
- * is idempotent.
+ * Moves each payment through its stages (transfer, order, result), and refunds funds that no order
+ * used. An HTTP request that waits for a payment advances that payment, and a background loop
+ * advances the others. Every step is idempotent.
  */
 public final class PaymentFollower {
   private static final int AT_ONCE_MAX = 100;
@@ -70,7 +70,6 @@ public final class PaymentFollower {
     this.clockMs = clockMs;
   }
 
-  /** The status of a payment. */
   public sealed interface Progress {
     /** The transfer's transaction hash, or an empty string before it is sent. */
     String transaction();
@@ -102,7 +101,7 @@ public final class PaymentFollower {
   /** The purchase has failed, and any payment is refunded. */
   public record Over(String transaction, String reason) implements Progress {}
 
-  /** The job has no result that may be served, and the refund is not certain. */
+  /** The job's result is wrong or unavailable, and the payment may or may not be refunded. */
   public record Unusable(String transaction, String code, String message) implements Progress {}
 
   /** Advances a payment as far as is possible now, and returns its status. */
@@ -113,7 +112,7 @@ public final class PaymentFollower {
     String hash = hash(orderHash, end);
     return switch (payment.state()) {
       case PAYING -> {
-        // Without an outbox entry, the funds had already arrived when the payment was accepted.
+        // A missing outbox entry means that the funds arrived before the payment was accepted.
         String state = end.map(Outbox.End::state).orElse("DONE");
         if (state.equals("DUE")) {
           yield new Pending(hash, "the transfer is pending");
@@ -183,7 +182,7 @@ public final class PaymentFollower {
                   HardwareAsk.ANY,
                   0));
     } catch (RefusedException e) {
-      // Capacity may become available before the order's deadline.
+      // Keep waiting: a device may become available before the order's deadline.
       if (e.status() == 503 || e.reason().equals("NO_OFFER")) {
         return new Pending(hash, e.detail());
       }
@@ -254,9 +253,11 @@ public final class PaymentFollower {
   }
 
   /**
-   * Returns the payments to refund. Payments refused because another wallet claimed the quote are
-   * free to create, so they have a separate limit and cannot crowd out the others. They are due
-   * only after their signatures expire, because their transfers can arrive until then.
+   * Returns the payments that are due for a refund.
+   *
+   * <p>Payments that were refused because another wallet claimed the quote are queried with a
+   * separate limit. They cost nothing to create, and could otherwise crowd out the rest. They
+   * become due only after their signatures expire, because their transfers can arrive until then.
    */
   static List<Payment> dueForRefund(Transaction tx, long nowS) {
     return Stream.concat(

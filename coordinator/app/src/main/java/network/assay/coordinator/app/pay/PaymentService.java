@@ -58,13 +58,15 @@ public final class PaymentService {
   /** The time to open an order, in chain seconds. After that, its funds are refundable. */
   private static final long ORDER_S = ForwardedPayments.REFUNDABLE_S;
 
-  /** The lifetime of a client's signature. It is shorter, to leave time to open the order. */
+  /**
+   * The lifetime of a client's signature, in seconds. It is shorter than {@link #ORDER_S}, to leave
+   * time to open the order.
+   */
   private static final long SIGNED_S = ForwardedPayments.SIGNATURE_S;
 
   /** The {@code upto} maximum, as a multiple of the cheapest device's current price. */
   private static final BigInteger HEADROOM = BigInteger.TWO;
 
-  /** The index of the result key among an Order's fields. */
   private static final int RESULT_KEY = 16;
 
   private final Database database;
@@ -156,7 +158,7 @@ public final class PaymentService {
         extra);
   }
 
-  /** Builds a quote's order without a result key. {@code amount} is also its price limit. */
+  /** Builds a quote's order, with no result key. {@code amount} is the payment and price limit. */
   private Order order(Address payer, QuoteService.Quoted quoted, BigInteger amount) {
     Order q = quoted.order();
     return new Order(
@@ -195,7 +197,7 @@ public final class PaymentService {
         .filter(key -> ResultSealing.publicKey(key).equals(order.resultKey()));
   }
 
-  /** Derives the one-time key that decrypts this order's result from the order's other fields. */
+  /** Derives the one-time private result key from the secret and the order's other fields. */
   private Bytes32 resultSecret(Order order) {
     return Keccak.hash(secret.toArray(), withResultKey(order, Bytes32.ZERO).words());
   }
@@ -373,7 +375,10 @@ public final class PaymentService {
     };
   }
 
-  /** Returns the amount transferred for the order, in base units. For "upto", it is the price. */
+  /**
+   * Returns the amount transferred for the order, in base units. For "upto", this is the price
+   * charged, not the signed maximum.
+   */
   BigInteger moved(Order order, Bytes32 orderHash) {
     return database
         .transaction(tx -> Outbox.find(tx, key(orderHash)))
@@ -381,11 +386,6 @@ public final class PaymentService {
         .orElse(order.amount());
   }
 
-  /**
-   * Returns the wallet's payment after checking it against the order.
-   *
-   * @throws Unpaid if it is not a valid payment for this order
-   */
   WalletPayment checked(Order order, PaymentPayload paid) {
     return checked(order, payTo(order), paid);
   }
@@ -419,13 +419,11 @@ public final class PaymentService {
         : chain.signatures().fault(wallet.payer(), wallet.digest(token), wallet.signature());
   }
 
-  /** Whether {@link #simulate} would first deploy the payer's wallet. */
   boolean needsDeployment(WalletPayment wallet) {
     return wallet instanceof ExactPayment
         && chain.signatures().needsDeployment(wallet.payer(), wallet.signature());
   }
 
-  /** Returns the payment's order, after checking that this coordinator quoted it for this work. */
   private Order order(PaymentPayload paid, Work work) {
     Order order = order(paid);
     if (!order.specHash().equals(JobSpec.hash(work.spec()))) {
@@ -473,7 +471,10 @@ public final class PaymentService {
         extra);
   }
 
-  /** Finds a repeated payment, and rejects a different one with the same order or identifier. */
+  /**
+   * Returns the stored payment if the client repeats a payment. Throws if a different payment is
+   * stored for the same order or payment identifier.
+   */
   private Optional<Payment> known(PaymentPayload paid, Order order, Bytes32 orderHash) {
     Optional<Payment> known =
         database.transaction(tx -> {

@@ -25,10 +25,9 @@ import network.assay.coordinator.app.problem.RefusedException;
  * The computation that a paid request asks for.
  *
  * @param model the model's name in the request
- * @param modelHash the model's registered hash
  * @param spec the exact bytes of the job's specification
  * @param passages the number of embeddings; 1 for a chat
- * @param resultKey the key to which the result is sealed; empty if the coordinator decrypts it
+ * @param resultKey the key to which the result is encrypted; empty if the coordinator decrypts it
  */
 public record Work(
     String model,

@@ -33,7 +33,10 @@ import org.slf4j.LoggerFactory;
 public final class AcceptRequests implements Agents {
   private static final Logger LOG = LoggerFactory.getLogger(AcceptRequests.class);
 
-  /** The timeout for an Accept, below the outbox's delay of {@link OrderIntake#ACCEPT_WAIT}. */
+  /**
+   * The timeout for a device's Accept. It is shorter than {@link OrderIntake#ACCEPT_WAIT}, after
+   * which the outbox sends the OPEN transaction anyway.
+   */
   public static final Duration SILENCE = Duration.ofSeconds(2);
 
   /** The most devices that are asked in turn, because each one delays the consumer. */
@@ -42,7 +45,10 @@ public final class AcceptRequests implements Agents {
   /** After this many declines, an order is not offered to further devices. */
   private static final int DECLINES_MAX = 16;
 
-  /** The size of the cache of declines. Orders wait only seconds, so evicted orders have ended. */
+  /**
+   * The most orders whose declines are cached. An order waits only seconds, so it has ended long
+   * before it is evicted.
+   */
   private static final int DECLINED_ORDERS_MAX = 10_000;
 
   /**
@@ -57,7 +63,6 @@ public final class AcceptRequests implements Agents {
   private final Duration silence;
   private final Map<Long, Round> rounds = new ConcurrentHashMap<>();
 
-  /** For each job, the devices that declined it and their reasons. */
   private final Map<Long, Map<Address, String>> declines =
       Collections.synchronizedMap(BoundedMap.lru(DECLINED_ORDERS_MAX));
 
@@ -71,7 +76,7 @@ public final class AcceptRequests implements Agents {
     this.silence = silence;
   }
 
-  /** The devices that were asked for one order, and the pending answer of the current one. */
+  /** The devices that were asked to accept one order, and the current device's pending reply. */
   private static final class Round {
     private final Set<Address> asked = new HashSet<>();
     private Address now;

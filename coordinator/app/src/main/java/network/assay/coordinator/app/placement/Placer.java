@@ -83,7 +83,7 @@ public final class Placer {
       return giveUp(attempt, STOPPED);
     }
     if (job.order().grade() == Grade.REPLICATED.code()) {
-      // A replicated job's devices are drawn later, so another offer cannot help.
+      // Another offer cannot help, because a replicated job's devices are drawn after payment.
       return giveUp(attempt, "the market refused its payment");
     }
     if (failures >= FAILURES_MAX) {
@@ -124,7 +124,7 @@ public final class Placer {
     Attempt attempt = database.transaction(tx -> Jobs.attempt(tx, jobId)).orElseThrow();
     Job job = database.transaction(tx -> Jobs.find(tx, attempt.orderHash())).orElseThrow();
     if (job.unit() != Offer.FIXED) {
-      return Optional.empty(); // a metered job cannot open without an Accept, so it waits longer
+      return Optional.empty(); // A metered job needs an Accept to open, so keep waiting for it.
     }
     Set<Address> excluded = new HashSet<>(asked);
     BigInteger payable = Deposits.payable(chain, job);
@@ -153,7 +153,10 @@ public final class Placer {
     return take(job, attempt, request, wait).isPresent();
   }
 
-  /** Ends an order unpaid, if its OPEN still waits for the Accept of the device that declined. */
+  /**
+   * Ends an order without payment after its device declined it. Does nothing if the OPEN
+   * transaction was already sent, or the order has moved to another device.
+   */
   void refuse(long jobId, Address device, String reason) {
     String why = "no device accepted the order; %s declined it with %s".formatted(device, reason);
     database.run(tx -> {
@@ -206,7 +209,10 @@ public final class Placer {
     });
   }
 
-  /** Returns the match request for a funded attempt, or empty if it must not be placed. */
+  /**
+   * Returns the criteria for matching a funded attempt with an offer, or empty if the attempt must
+   * not be assigned to a device.
+   */
   Optional<Request> wish(Job job, Attempt attempt) {
     int failures = database.transaction(tx -> Outbox.failures(tx, attempt.jobId(), Kind.JOIN));
     boolean over =

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class ReplicaAssigner {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaAssigner.class);
 
-  /** The confirmations that the draw's block needs, because a reorg would change the draw. */
+  /** The confirmations required for the block that seeds the draw, as a reorg would change it. */
   private static final int BLOCKS_ABOVE = 2;
 
   private static final int FAILURES_MAX = 8;
@@ -51,7 +51,6 @@ public final class ReplicaAssigner {
     this.placer = placer;
   }
 
-  /** Whether the attempt belongs to a replicated order, whose device is drawn at random. */
   public boolean isOne(Attempt attempt) {
     return known.computeIfAbsent(
         attempt.orderHash(), _ -> job(attempt).order().grade() == Grade.REPLICATED.code());

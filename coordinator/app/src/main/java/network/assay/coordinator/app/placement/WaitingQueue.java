@@ -94,7 +94,7 @@ public final class WaitingQueue {
     return owed;
   }
 
-  /** Makes the queue hold exactly these jobs. A job with an unchanged request keeps its place. */
+  /** Replaces the queue's content with these jobs. Jobs with unchanged requests stay queued. */
   private void refill(Map<Bytes32, Job> jobs, Map<Bytes32, Request> wishes) {
     for (FairQueue.Waiting waiting : queue.waiting()) {
       if (!waiting.request().equals(wishes.get(waiting.id()))) {

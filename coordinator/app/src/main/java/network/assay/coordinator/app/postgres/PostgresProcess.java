@@ -21,8 +21,8 @@ final class PostgresProcess {
   }
 
   /**
-   * Requests a fast shutdown (SIGINT), and kills the server only if that times out. Crash recovery
-   * at the next start then restores all committed data.
+   * Requests a fast shutdown (SIGINT). If that times out, it sends SIGQUIT and finally kills the
+   * server. PostgreSQL then recovers all committed data at its next start.
    */
   static void stop(ProcessHandle process) {
     signal(process, "INT");

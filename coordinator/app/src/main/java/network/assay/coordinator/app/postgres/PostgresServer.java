@@ -92,7 +92,6 @@ public final class PostgresServer implements AutoCloseable {
     }
   }
 
-  /** Stops the server that a killed process has left running in a folder. */
   public static void stopLeftOver(Path home) throws IOException {
     Path data = home.resolve("data");
     try (FileChannel _ = lock(home)) {
@@ -188,8 +187,8 @@ public final class PostgresServer implements AutoCloseable {
     Optional<PostmasterPid> pid = PostmasterPid.read(data);
     Optional<ProcessHandle> process = pid.flatMap(found -> found.process(data));
     if (pid.isEmpty() || process.isEmpty()) {
-      // A killed backup command on the host can leave a server running, whose process is invisible
-      // inside a container.
+      // The server may run on the host, where this container cannot see its process. For example, a
+      // killed backup command can leave its server running.
       if (pid.isPresent() && PostgresLaunch.answers(pid.get().port(), password)) {
         throw new PostgresException(
             "Process %d outside this container runs the database. Stop it."

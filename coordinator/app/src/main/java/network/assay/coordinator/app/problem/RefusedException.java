@@ -61,12 +61,11 @@ public final class RefusedException extends RuntimeException {
     return new RefusedException(503, reason, detail, List.of());
   }
 
-  /** The same refusal with status 503, which clients retry. */
+  /** Returns a copy of this error with status 503, so that clients retry the request. */
   public RefusedException asUnavailable() {
     return new RefusedException(503, reason, detail(), refusals);
   }
 
-  /** The body of the HTTP response. */
   public ProblemJson toProblem() {
     return ProblemJson.of(new RequestRefused(status, reason, "", detail()), refusals);
   }

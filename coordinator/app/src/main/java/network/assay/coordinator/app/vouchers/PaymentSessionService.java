@@ -52,7 +52,7 @@ import org.springframework.util.function.SingletonSupplier;
  * which has accepted the session. Unused funds are refunded when the session ends.
  */
 public final class PaymentSessionService {
-  /** The number of requests that a proposed Order funds. The client may change its amount. */
+  /** A proposed Order pays for this many requests. The client may change the Order's amount. */
   private static final BigInteger REQUESTS = BigInteger.valueOf(1_000);
 
   private static final long ORDER_S = 240;
@@ -92,7 +92,7 @@ public final class PaymentSessionService {
     this.depositMin = depositMin;
     this.clockMs = clockMs;
     this.wake = wake;
-    // Lazy, because a deployment without a RateMarket has no such domain.
+    // The EIP-712 domain is computed lazily, because it exists only if a RateMarket is deployed.
     this.domain = SingletonSupplier.of(() -> Sessions.domain(chain.deployment().markets()));
   }
 
@@ -318,7 +318,6 @@ public final class PaymentSessionService {
     });
   }
 
-  /** Returns the outbox status of a session's opening transaction, or empty if it has none. */
   Optional<Outbox.End> opening(long jobId) {
     return database.transaction(tx -> Outbox.end(tx, key(jobId)));
   }
@@ -350,7 +349,6 @@ public final class PaymentSessionService {
         work.hasLongPassages());
   }
 
-  /** Returns the error for a request to a session that is not open. */
   static RefusedException gone(Session session) {
     if (session.state() == State.OPENING) {
       return RefusedException.unavailable(

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import network.assay.coordinator.app.problem.RefusedException;
 
-/** Waits for a device's response and unwraps its failure. */
+/** Waits for a device's response, and rethrows the cause if the call failed. */
 final class SessionAnswers {
   private SessionAnswers() {}
 

@@ -30,15 +30,15 @@ import network.assay.coordinator.pay.Fault;
 import network.assay.coordinator.pay.SessionPayment;
 
 /**
- * Serves requests in exchange for vouchers. A voucher buys exactly one request. Its use is stored
- * before the request is served, and undone if serving fails. Repeating a voucher with the same
- * request returns the same response while that is cached.
+ * Serves the requests of a session. Each request is paid with one voucher, the consumer's signature
+ * over the total owed. The voucher is recorded as used before the request is served, and released
+ * if serving fails. Repeating a voucher with the same request returns the same response, as long as
+ * that response is cached.
  */
 public final class SessionCounter {
   /** The most voucher uses that are stored in one database transaction. */
   private static final int TOGETHER_MAX = 256;
 
-  /** The most responses in the cache. */
   private static final int ANSWERS_MAX = 2_000;
 
   /** A response's size limit. It suffices for one request's embeddings, which need about 24 kB. */
@@ -182,7 +182,6 @@ public final class SessionCounter {
     return row;
   }
 
-  /** Evicts a session that may have ended from the cache. */
   void forget(long jobId) {
     known.remove(jobId);
   }

@@ -11,7 +11,7 @@ import network.assay.contracts.protocol.Signature;
 
 /** Provides access to the devices that serve sessions, on any replica of the coordinator. */
 public interface SessionDevices {
-  /** A current offer that is priced per request. */
+  /** A device's current offer that is priced per request. */
   record Standing(Offer offer, Bytes32 offerHash) {}
 
   /**

@@ -35,7 +35,7 @@ public class FiguresPages {
   private static final int NODE_PAGES_MAX = 100;
   private static final int HOURS_SHOWN = 48;
 
-  /** A device is shown as "on offer" if it was seen within this time before the newest block. */
+  /** A device counts as "on offer" if it was seen at most this long before the newest block. */
   private static final long NOW_S = 60;
 
   /** The selectable time spans: their labels and lengths in days. */
@@ -118,7 +118,7 @@ public class FiguresPages {
     return "network";
   }
 
-  /** Returns the chart's unit in seconds: the largest of 3,600, 60 and 1 that a value reaches. */
+  /** Returns the chart's unit in seconds: an hour, minute or second, to suit the largest value. */
   private static long timeUnitS(List<Long> valuesS) {
     long longestS = valuesS.stream().max(Long::compare).orElse(0L);
     if (longestS >= 3_600) {
@@ -199,7 +199,6 @@ public class FiguresPages {
         .orElseGet(() -> PageFormats.device(node.deviceClass(), node.model()));
   }
 
-  /** Returns a label for how a job's result was checked. */
   public static String checked(JobLine job) {
     return switch (job.work()) {
       case ATTESTED -> "attested";

@@ -29,7 +29,8 @@ public record JobLine(String at, boolean proved, String source, String text, Str
   private static final Pattern ADDRESS = Pattern.compile("(0x[0-9a-f]{8})[0-9a-f]{32}\\b");
 
   /**
-   * The display text for each phase. It is used for the coordinator's notes and for blank notes.
+   * The display text for each job phase. It replaces the text of a status message that is blank or
+   * was written by the coordinator.
    */
   private static final Map<String, String> PHASES =
       Map.of(
@@ -40,7 +41,7 @@ public record JobLine(String at, boolean proved, String source, String text, Str
           "EVIDENCE", "the provider sent its evidence to the oracles",
           "OPENING", "the oracles are checking samples of the work");
 
-  /** The phases whose notes are hidden, because they only repeat an on-chain event. */
+  /** The phases whose status messages are hidden, because they repeat an on-chain event. */
   private static final Set<String> REPEATED = Set.of("PROMISED", "ACCEPTED", "DONE");
 
   private static final Set<String> OF_VERIFICATION =

@@ -46,7 +46,6 @@ public record JobView(
           "The job has ended",
           "The provider was paid for the time used. The rest of the escrow was refunded.");
 
-  /** The description of a job's state for its consumer. */
   private record Telling(int stage, boolean over, String headline, String explanation) {}
 
   /** Returns the view of an order that this coordinator has not received yet. */
@@ -153,7 +152,10 @@ public record JobView(
         : List.of("Sent", "Ended");
   }
 
-  /** Describes a job's state. {@code byBuyer} means grade "accepted", which no oracle verifies. */
+  /**
+   * Describes a job's state to its consumer. {@code byBuyer} is true for the grade "accepted",
+   * where the consumer approves the result and no oracle verifies it.
+   */
   private static Telling telling(String state, String verdict, boolean ready, boolean byBuyer) {
     return switch (state) {
       case "SUBMITTED" ->
@@ -197,7 +199,10 @@ public record JobView(
     };
   }
 
-  /** Describes why a job was not placed, its queue position, or its cost while it runs. */
+  /**
+   * Returns an extra status sentence: the reason that no device was found, the job's queue
+   * position, or the cost of a running metered job.
+   */
   private static String meanwhile(JsonNode attempt, String state) {
     if (state.equals("UNPLACED")) {
       return " Reason: " + text(attempt, "unplaced");
@@ -301,7 +306,7 @@ public record JobView(
 
   /** Returns the amount in escrow, which is zero after a report or the job's end. */
   private static BigInteger escrow(String state, JsonNode attempt) {
-    // A metered job's amount is the price of one second.
+    // A metered job's "amount" field is only the price per second, so use its unspent funds.
     BigInteger amount =
         attempt.path("metered").isObject()
             ? number(attempt.path("metered"), "funded").subtract(number(attempt, "paid"))

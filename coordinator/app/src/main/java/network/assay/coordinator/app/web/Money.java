@@ -7,7 +7,7 @@ import network.assay.coordinator.app.problem.RefusedException;
 
 /** Formats and parses dollar amounts. The payment token has six decimals. */
 public final class Money {
-  /** More digits than a uint96 can have. */
+  /** The most digits in a typed amount. The largest uint96 has 29. */
   private static final int DIGITS_MAX = 30;
 
   private Money() {}

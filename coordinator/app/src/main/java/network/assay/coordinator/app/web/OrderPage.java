@@ -37,7 +37,8 @@ public class OrderPage {
   @GetMapping("/jobs/{order}/now")
   String now(@PathVariable("order") String order, HttpServletResponse response, Model model) {
     fill(order, response, model);
-    model.addAttribute("beside", "true"); // adds a second fragment, which htmx swaps by its id
+    // The template then adds a second fragment, which htmx swaps in by its element id.
+    model.addAttribute("beside", "true");
     return "job-now";
   }
 

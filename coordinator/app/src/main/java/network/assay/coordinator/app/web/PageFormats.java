@@ -66,7 +66,6 @@ public final class PageFormats {
     return (grainS >= 86_400 ? DAY : MINUTE).format(Instant.ofEpochSecond(second));
   }
 
-  /** Formats a chain time in UTC, to the minute. */
   public static String at(long second) {
     return MINUTE.format(Instant.ofEpochSecond(second)) + " UTC";
   }

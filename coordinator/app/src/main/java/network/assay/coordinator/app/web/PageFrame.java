@@ -93,7 +93,9 @@ public class PageFrame {
     return network.coordinator().map(url -> url + "#" + network.id());
   }
 
-  /** Returns the layout's minimal attributes for error pages, where Spring does not add them. */
+  /**
+   * Returns the attributes that an error page's layout needs, as Spring does not add them there.
+   */
   Map<String, Object> bare() {
     return Map.of("deployment", deployment());
   }

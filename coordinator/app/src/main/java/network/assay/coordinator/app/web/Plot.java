@@ -32,13 +32,10 @@ public record Plot(
   /** The width that a date label needs to the right of its position. */
   private static final int MARK_WIDTH = 115;
 
-  /** One column; {@code label} is its time and value. */
   public record Column(int x, int y, int width, int height, String label) {}
 
-  /** A horizontal grid line and its label. */
   public record Line(int y, String label) {}
 
-  /** A label on the time axis. */
   public record Mark(int x, String label) {}
 
   /**
@@ -84,7 +81,6 @@ public record Plot(
     return new Plot(id, title, summary, columns, lines, marks);
   }
 
-  /** Whether no column has a value to draw. */
   public boolean isBlank() {
     return columns.stream().allMatch(column -> column.height() == 0);
   }

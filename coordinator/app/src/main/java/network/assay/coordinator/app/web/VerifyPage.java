@@ -47,7 +47,10 @@ public class VerifyPage {
     return "verify";
   }
 
-  /** Returns only the published RPC endpoints. The coordinator's own URLs may hold a secret. */
+  /**
+   * Returns the RPC endpoints of the public network description. The coordinator's own RPC URLs are
+   * not used, because they may contain a secret.
+   */
   private List<String> networksEndpoints() {
     return description.served().stream()
         .flatMap(network -> network.rpc().stream())

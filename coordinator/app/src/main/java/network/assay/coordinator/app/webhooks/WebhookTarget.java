@@ -22,7 +22,6 @@ public final class WebhookTarget {
 
   private WebhookTarget() {}
 
-  /** Resolves a host name to its addresses. */
   @FunctionalInterface
   public interface Lookup {
     List<InetAddress> all(String host) throws UnknownHostException;

@@ -37,7 +37,7 @@ public final class WebhookWorker implements AutoCloseable {
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
   private static final Duration PAUSE_MAX = Duration.ofHours(1);
 
-  /** With a backoff from 5 s to 1 h, a delivery is abandoned after about a day. */
+  /** The most delivery attempts. With a backoff from 5 s to 1 h, they span about a day. */
   private static final int TRIES_MAX = 32;
 
   private final Database database;
@@ -115,7 +115,6 @@ public final class WebhookWorker implements AutoCloseable {
     return answer.statusCode();
   }
 
-  /** Computes the value of the {@code webhook-signature} header. */
   public static String signature(byte[] secret, String id, String timestamp, String body) {
     try {
       Mac mac = Mac.getInstance("HmacSHA256");
