@@ -26,11 +26,9 @@ public final class Admission {
 
   private Admission() {}
 
-  /** The outcome of an admission check. */
   @CheckReturnValue
   public sealed interface Result {}
 
-  /** The assignment passed the check. */
   public record Admitted(Ticket ticket) implements Result {}
 
   /** A permanent refusal, with a machine-readable reason and the actual and expected values. */
@@ -105,7 +103,10 @@ public final class Admission {
     return null;
   }
 
-  /** Returns the run window or, for a per-second job, the time paid for before any top-up. */
+  /**
+   * Returns the duration in seconds that is compared with the offer's limits. For a job paid by the
+   * second, this is the time that the order's amount buys. Otherwise it is the order's run window.
+   */
   private static long durationS(Order order, Offer offer) {
     return offer.unit() == Offer.RATE
         ? order.amount().divide(offer.price()).min(BigInteger.valueOf(Long.MAX_VALUE)).longValue()
@@ -149,7 +150,10 @@ public final class Admission {
     return new Admitted(new Ticket(assignment, spec, orderHash, offerHash, attempt));
   }
 
-  /** Refuses a grade that the work does not support, or a time limit above the run window. */
+  /**
+   * Returns a refusal if the workload does not support the order's verification grade, or if the
+   * container's time limit exceeds the order's run window. Otherwise returns null.
+   */
   private static @Nullable Refused unfitting(Order order, JobSpec spec) {
     if (!spec.fits(Grade.of(order.grade()))) {
       return refused(

@@ -20,9 +20,9 @@ import network.assay.contracts.protocol.TelemetryNonce;
  * a restart, because an oracle gives the same response to a repeated request.
  *
  * @param note why the job is failing, or how it was closed; otherwise empty
- * @param bundleHash set from COMMITTED on
- * @param sinceMs the monotonic time at which the phase began or the first reveal arrived
- * @param opened for each oracle, the number of reveals covered by the opening that it accepted
+ * @param bundleHash the hash of the evidence bundle, present from the phase COMMITTED on
+ * @param sinceMs the monotonic time at which the phase began or the first sampling seed arrived
+ * @param opened for each oracle, how many revealed seeds the opening that it accepted covers
  * @param requests the samples that each oracle asked for
  */
 public record AgentJob(
@@ -41,7 +41,7 @@ public record AgentJob(
     boolean containerRemoved,
     long sinceMs) {
 
-  /** The time that a metered job normally needs for its stop, last voucher and verdict. */
+  /** The normal time to close a metered job: stop it, redeem its last voucher and get a verdict. */
   private static final long SETTLING_MS = 120_000;
 
   public AgentJob {
@@ -79,7 +79,7 @@ public record AgentJob(
     return ticket.jobId();
   }
 
-  /** Returns whether a metered job ended locally two or more minutes ago, but is still open. */
+  /** Returns whether a metered job has been FAILING or COMMITTED for two minutes or more. */
   public boolean awaitsClose(Moment now) {
     return JobIds.isMetered(jobId())
         && (phase == Phase.FAILING || phase == Phase.COMMITTED)
@@ -91,7 +91,10 @@ public record AgentJob(
     return committee.filter(c -> acks.size() >= c.quorum()).isPresent();
   }
 
-  /** Whether other devices do the same work, and must not see our answer before they commit. */
+  /**
+   * Returns whether other devices run copies of this job. Those devices must not see this device's
+   * result before they commit to their own.
+   */
   boolean isReplicated() {
     return ticket.spec().replicas().isPresent();
   }
@@ -124,7 +127,7 @@ public record AgentJob(
     return edit(draft -> draft.acks.put(oracle, ack));
   }
 
-  /** Returns a copy with the oracle's revealed sampling seed, unless it has revealed one before. */
+  /** Returns a copy with the oracle's sampling seed. Only an oracle's first seed is kept. */
   AgentJob withReveal(Address oracle, Signed<DrawReveal> reveal, Moment now) {
     return edit(draft -> {
       draft.sinceMs = reveals.isEmpty() ? now.monotonicMs() : sinceMs;
@@ -154,7 +157,6 @@ public record AgentJob(
     return draft.build();
   }
 
-  /** A mutable copy of this job. */
   private final class Draft {
     Phase phase = phase();
     String note = note();

@@ -21,7 +21,10 @@ import network.assay.contracts.protocol.payment.Voucher;
  */
 public interface Chain {
 
-  /** The latest block's timestamp, Unix seconds. An idle agent estimates it between readings. */
+  /**
+   * Returns the latest block's timestamp in Unix seconds. While the agent is idle, the value is
+   * estimated between polls.
+   */
   long chainTimeS() throws PortException;
 
   /** The block interval, as observed so far. This makes no request. */
@@ -50,7 +53,10 @@ public interface Chain {
    */
   BigInteger volumeOf(Address device) throws PortException;
 
-  /** Returns the device's volume in this unit's market. The default assumes a single market. */
+  /**
+   * Returns the device's volume in the market for the given pricing unit, such as {@code
+   * Offer.FIXED}. The default implementation ignores the unit.
+   */
   default BigInteger volumeOf(Address device, int unit) throws PortException {
     return volumeOf(device);
   }
@@ -62,12 +68,12 @@ public interface Chain {
   default void stopIfOpenFor(Ticket ticket, long seconds)
       throws PortException, InterruptedException {}
 
-  /** Returns the largest further escrow that the provider's unlocked stake can back. */
+  /** Returns how much more escrow, in base units, the provider's unlocked stake can secure. */
   default BigInteger escrowCovered() throws PortException {
     throw new PortException("This chain reports no stake.");
   }
 
-  /** Returns how much more escrow the provider's unlocked stake can back. */
+  /** Returns the number of the device's open metered jobs, including sessions. */
   default long meteredJobs(Address device) throws PortException {
     return 0;
   }
@@ -82,16 +88,15 @@ public interface Chain {
   /** Redeems a metered job's voucher, unless it is paid already or the job has ended. */
   void redeem(Ticket ticket, Signed<Voucher> voucher) throws PortException, InterruptedException;
 
-  /** Ends a job whose deadline has passed. */
   void expire(Ticket ticket) throws PortException, InterruptedException;
 
   /** Frees the stake of a refunded job whose liability window has passed. */
   void releaseLock(Ticket ticket) throws PortException, InterruptedException;
 
-  /** Whether the committee's verdict on a reported job pays anything. */
+  /** Returns whether the committee's verdict on a reported job pays the provider anything. */
   boolean isPaid(Ticket ticket) throws PortException;
 
-  /** Moves the provider's claimable pay to its credit. Does nothing if there is none. */
+  /** Moves the provider's claimable pay, if any, to its withdrawable balance in the vault. */
   void claim() throws PortException, InterruptedException;
 
   /**
@@ -102,7 +107,7 @@ public interface Chain {
     return List.of();
   }
 
-  /** Answers a demand with an opening. An answer from any account closes the demand. */
+  /** Sends the demanded matrix entry with its Merkle proofs. Any account may answer a demand. */
   default void answer(Ticket ticket, Demand demand, Signed<WorkCommit> commit, EntryOpening opening)
       throws PortException, InterruptedException {
     throw new PortException("this chain has no court");

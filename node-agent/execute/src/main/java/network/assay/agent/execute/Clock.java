@@ -1,6 +1,6 @@
 package network.assay.agent.execute;
 
-/** The host's clocks. The evidence module has the production implementation. */
+/** The host's monotonic clock and wall clock. */
 public interface Clock {
 
   /** Nanoseconds since an arbitrary start of this process; never runs backwards. */

@@ -28,7 +28,7 @@ public interface Coordinator {
   default void publish(Signed<InputKey> key, Tee.Attestation evidence) throws PortException {}
 
   /**
-   * Passes every assignment to the sink until the stream breaks, then throws.
+   * Passes each job assignment to {@code sink}, and throws when the connection breaks.
    *
    * @param asked receives jobs that are not on chain yet, which the agent may {@link #accept}
    */
@@ -48,7 +48,7 @@ public interface Coordinator {
   /** Sends a job's assignment and input to a coordinator that has lost its database. */
   default void remind(Assignment known, byte[] input) throws PortException {}
 
-  /** Accepts a job that is not on chain yet, so that one transaction opens and accepts it. */
+  /** Sends the Accept for a job not yet on chain, so one transaction can create and accept it. */
   void accept(Signed<Accept> accept) throws PortException;
 
   /** Downloads the job's input, reading at most {@code bytesMax} bytes. */
@@ -71,7 +71,6 @@ public interface Coordinator {
     throw new PortException("this coordinator keeps no large files");
   }
 
-  /** A source that can reread the same bytes from any offset. */
   @FunctionalInterface
   interface ObjectSource {
     InputStream from(long offset) throws IOException;
@@ -88,7 +87,7 @@ public interface Coordinator {
     return Optional.empty();
   }
 
-  /** Whether the consumer has stopped a per-second job, so that no acceptance will be relayed. */
+  /** Returns whether the consumer has stopped a job that is paid by the second. */
   default boolean isStopped(long jobId) throws PortException {
     return false;
   }
@@ -101,7 +100,7 @@ public interface Coordinator {
     return new byte[0];
   }
 
-  /** Opens the link through which the coordinator relays a consumer's connections to a rental. */
+  /** Opens the link over which the coordinator relays a consumer's connections to a rental. */
   default RentalLink rental(long jobId, Bytes32 orderHash) throws PortException {
     throw new PortException("this coordinator has no rentals");
   }

@@ -6,7 +6,7 @@ import network.assay.contracts.protocol.Bytes32;
 /** The source of GPU attestation reports, which supplement the evidence of the host's TEE. */
 public interface DeviceReports {
 
-  /** The most reports attached to a host's quote: enough for eight GPUs, with headroom. */
+  /** The maximum number of device reports attached to a TEE quote. It allows for eight GPUs. */
   int DEVICES_MAX = 15;
 
   /**
@@ -27,8 +27,8 @@ public interface DeviceReports {
   List<Report> reports(Bytes32 nonce) throws PortException;
 
   /**
-   * Returns a report of every NVSwitch if the GPUs are in Hopper's protected PCIe mode, and
-   * otherwise none.
+   * Returns an attestation report from each NVSwitch if the GPUs are in Hopper's protected PCIe
+   * mode. In other modes the list is empty.
    *
    * @throws PortException if in that mode there is no switch, or one is not locked
    */
@@ -36,7 +36,7 @@ public interface DeviceReports {
     return List.of();
   }
 
-  /** Throws if the host can read GPU memory. GPUs in DevTools mode allow that, yet still attest. */
+  /** Throws if the host can read GPU memory, as in DevTools mode, where attestation still works. */
   default void requireProtectedMemory() throws PortException {
     throw new PortException("The GPU's driver does not state its confidential mode.");
   }

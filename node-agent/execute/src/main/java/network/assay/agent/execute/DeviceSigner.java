@@ -43,7 +43,7 @@ public final class DeviceSigner {
     return key.address();
   }
 
-  /** Returns the signing domain of all messages except the terms of metered jobs. */
+  /** Returns the fixed-price market's EIP-712 domain, in which most device messages are signed. */
   public Eip712Domain market() {
     return markets.fixed();
   }
@@ -82,7 +82,6 @@ public final class DeviceSigner {
     return sign(message, markets.ofUnit(message.unit()));
   }
 
-  /** Signs an offer that is priced per request. */
   public Signed<Offer> sessionOffer(Offer message) {
     return sign(message, Sessions.domain(markets));
   }
@@ -92,8 +91,8 @@ public final class DeviceSigner {
   }
 
   /**
-   * Signs the commitment to a GPU challenge's answer. It is not recorded first, because a second
-   * commitment for the same challenge would only invalidate the answer.
+   * Signs the commitment to a GPU challenge's answer. This skips the durable record that prevents
+   * double signing, because a second commitment would only invalidate the answer.
    */
   public Signed<ChallengeCommit> challenge(ChallengeCommit message) {
     return sign(message);

@@ -16,18 +16,14 @@ public sealed interface Effect {
     return getClass().getSimpleName();
   }
 
-  /**
-   * Fetch the input, check its length and content root, have the runtime validate it, and store it.
-   */
+  /** Download the input, check its length and content root, validate it, and store it. */
   record FetchInput() implements Effect {}
 
   /** Sign the Accept, submit it and wait until it is mined. */
   record SubmitAccept() implements Effect {}
 
-  /** Read the committee of this epoch. */
   record ReadCommittee(long epoch) implements Effect {}
 
-  /** Ask one oracle for its nonce. */
   record AskNonce(Address oracle) implements Effect {
     @Override
     public String key() {
@@ -35,7 +31,7 @@ public sealed interface Effect {
     }
   }
 
-  /** Write the oracles' nonces to the journal. Section 11 of the bundle is final from then on. */
+  /** Store the oracles' nonces in the journal. The evidence bundle will contain exactly these. */
   record FixNonces() implements Effect {}
 
   /** Run the job while recording telemetry, sign the WorkCommit and assemble the bundle. */
@@ -44,16 +40,15 @@ public sealed interface Effect {
   /** Stop a container whose time is up. Its output so far becomes the result. */
   record EndRun() implements Effect {}
 
-  /** Fetch the consumer's newest voucher, and end the container if it is overdue. */
+  /** Fetch the consumer's newest payment voucher, and stop the container if payment is overdue. */
   record CollectVoucher() implements Effect {}
 
-  /** Give the job up if its consumer has stopped it, which frees the machine and the escrow. */
+  /** Abandon the job if the consumer has stopped it. This frees the machine and the escrow. */
   record CheckStop() implements Effect {}
 
-  /** Redeem the newest voucher if it pays for more than {@code aboveS} unredeemed seconds. */
+  /** Redeem the newest voucher if more than {@code aboveS} of its seconds are not yet redeemed. */
   record RedeemVoucher(long aboveS) implements Effect {}
 
-  /** Upload the bundle to one oracle. */
   record UploadBundle(Address oracle) implements Effect {
     @Override
     public String key() {
@@ -69,7 +64,7 @@ public sealed interface Effect {
     }
   }
 
-  /** Send one oracle the opening of every row sampled so far. */
+  /** Send one oracle the values and Merkle proofs of all rows sampled so far. */
   record SendOpening(Address oracle) implements Effect {
     @Override
     public String key() {
@@ -77,7 +72,7 @@ public sealed interface Effect {
     }
   }
 
-  /** Ask one oracle for which random samples it has not yet received the values and proofs. */
+  /** Ask one oracle which of the sampled values and proofs it is still missing. */
   record AskUnopened(Address oracle) implements Effect {
     @Override
     public String key() {
@@ -96,7 +91,6 @@ public sealed interface Effect {
   /** Upload the encrypted result to the coordinator, for the consumer's convenience. */
   record DeliverResult() implements Effect {}
 
-  /** Post the WorkCommit on chain. */
   record PostCommit() implements Effect {}
 
   /** Sign the Fail message, submit it and wait until it is mined. */
@@ -110,10 +104,10 @@ public sealed interface Effect {
   /** Read the on-chain demands for entries of the job's matrix product, and answer them. */
   record AnswerDemands() implements Effect {}
 
-  /** Move the provider's claimable pay to its credit. */
+  /** Move the provider's claimable pay to its withdrawable balance in the vault. */
   record ClaimPay() implements Effect {}
 
-  /** End a job that nobody else has ended, long after its deadline. */
+  /** Send the transaction that expires a job which is still open long after its deadline. */
   record Expire() implements Effect {}
 
   /** Free the stake of a refunded job after its liability window. */

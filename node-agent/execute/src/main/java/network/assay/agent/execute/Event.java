@@ -11,19 +11,16 @@ import network.assay.contracts.protocol.TelemetryNonce;
 /** An input to a job's state machine. Data from peers in an event is not yet verified. */
 public sealed interface Event {
 
-  /** Time passed and the chain was read. */
+  /** The job's current state was read from the chain. */
   record ChainSeen(ChainFacts facts) implements Event {}
 
-  /** The committee of the job's epoch was read from the chain. */
   record CommitteeSeen(Committee committee) implements Event {}
 
   /** The input is in the journal, matches its content root, and is valid for the runtime. */
   record InputVerified() implements Event {}
 
-  /** The input is missing or invalid. */
   record InputBad(String reason) implements Event {}
 
-  /** An oracle answered with a nonce. */
   record NonceCame(Address oracle, Signed<TelemetryNonce> nonce) implements Event {}
 
   /** The nonces are in the journal and will not change any more. */
@@ -32,25 +29,22 @@ public sealed interface Event {
   /** The WorkCommit, the result and the bundle are in the journal. */
   record WorkCommitted(Bytes32 bundleHash) implements Event {}
 
-  /** The agent could not complete the work. */
   record WorkFailed(String reason) implements Event {}
 
-  /** An oracle acknowledged the bundle. */
   record AckCame(Address oracle, Signed<Ack> ack) implements Event {}
 
   /** An oracle revealed the seed of its random sample. */
   record RevealCame(Address oracle, Signed<DrawReveal> reveal) implements Event {}
 
-  /** An oracle accepted an opening with the values for the samples of {@code reveals} oracles. */
+  /** An oracle accepted an opening. {@code reveals} is the number of sampling seeds it covers. */
   record OpeningTaken(Address oracle, int reveals) implements Event {}
 
   /** An oracle listed the revealed seeds whose sampled values it has not yet received. */
   record UnopenedCame(Address oracle, List<Signed<DrawReveal>> reveals) implements Event {}
 
-  /** An oracle accepted the openings of these seeds. */
+  /** An oracle accepted the values and Merkle proofs of the samples that these seeds select. */
   record SamplesOpened(Address oracle, List<Bytes32> seeds) implements Event {}
 
-  /** The job's container was removed. */
   record ContainerRemoved() implements Event {}
 
   /** The coordinator accepted the encrypted result. */

@@ -16,7 +16,7 @@ import network.assay.contracts.protocol.JobState;
  * requested.
  */
 public final class JobMachine {
-  /** How long after finality the agent keeps retrying to deliver a result to the coordinator. */
+  /** How long after a job's last deadline the agent keeps trying to upload the job's result. */
   private static final long RESULT_TIMEOUT_S = 86_400;
 
   /**
@@ -25,7 +25,10 @@ public final class JobMachine {
    */
   private static final long METERED_MARGIN_S = 2;
 
-  /** The coordinator normally expires a job. After this long the agent does, to free its stake. */
+  /**
+   * The agent expires an open job this long after its deadline, to unlock the provider's stake.
+   * Normally the coordinator has expired the job by then.
+   */
   private static final long EXPIRE_AFTER_S = 600;
 
   /** The interval between voucher redemptions. It limits the pay lost if the machine fails. */
@@ -43,7 +46,6 @@ public final class JobMachine {
     this.policy = policy;
   }
 
-  /** The job's state after an event, and the effects to run now. */
   public record Step(AgentJob job, List<Effect> effects) {
     public Step {
       effects = List.copyOf(effects);
@@ -96,7 +98,6 @@ public final class JobMachine {
     };
   }
 
-  /** Returns whether the chain shows that this device has accepted the job. */
   private static boolean isAccepted(AgentJob job) {
     return job.chain()
         .filter(facts -> facts.state() == JobState.RUNNING && facts.bound())
@@ -135,8 +136,8 @@ public final class JobMachine {
             instanceof Admission.Admitted) {
       return job;
     }
-    // An Accept that was already sent can be mined until the deadline, so keep waiting until the
-    // deadline itself.
+    // Admission rejects a job shortly before its deadline. An Accept that was already sent can
+    // still be mined, so keep waiting until the deadline has passed.
     boolean waiting =
         job.phase() == Phase.ACCEPTING && facts.bound() && now.chainTimeS() <= facts.deadlineS();
     return waiting
@@ -148,7 +149,8 @@ public final class JobMachine {
   }
 
   private static AgentJob running(AgentJob job, ChainFacts facts, Moment now) {
-    // One inconsistent reading must not delete evidence that the oracles may have sampled.
+    // The chain shows a different order or offer for this job. Close the job only if it has no
+    // evidence yet: one wrong RPC response must not delete evidence that oracles may request.
     if (!facts.bound() && job.bundleHash().isEmpty()) {
       return job.at(Phase.CLOSED, "OTHER_BINDING", now);
     }
@@ -189,7 +191,7 @@ public final class JobMachine {
     return right ? job.with(committee) : job;
   }
 
-  /** Fails a job that cannot finish in time, while a Fail still carries no penalty. */
+  /** Moves a job that cannot finish in time to FAILING, early enough to avoid a penalty. */
   private AgentJob failIfLate(AgentJob job, Moment now) {
     boolean working =
         job.phase() == Phase.ASSIGNED
@@ -255,8 +257,9 @@ public final class JobMachine {
   }
 
   /**
-   * Returns the effects that collect and redeem vouchers. The last voucher must be redeemed before
-   * the verdict, which ends the job without further pay unless the consumer accepted the result.
+   * Returns the effects that collect and redeem payment vouchers. The last voucher must be redeemed
+   * before the verdict. After the verdict, the job pays nothing more unless the consumer accepted
+   * the result.
    */
   private static List<Effect> voucherWants(AgentJob job) {
     return switch (job.phase()) {
@@ -293,7 +296,7 @@ public final class JobMachine {
     };
   }
 
-  /** Whether the chain allows an Accept. After a restart, false until the chain has been read. */
+  /** Returns whether the job can be accepted now. This is false until the chain has been read. */
   private boolean acceptable(AgentJob job, Moment now) {
     return job.chain()
         .filter(facts ->
@@ -304,7 +307,7 @@ public final class JobMachine {
   private List<Effect> reportedWants(AgentJob job, Moment now) {
     List<Effect> wants = new ArrayList<>();
     if (isFraud(job)) {
-      // Oracles keep late openings and show them to the panel of an appeal.
+      // Keep sending samples after a FRAUD verdict: oracles store them for a possible appeal.
       wants.addAll(exchange.sampleWants(job, now));
     } else if (job.chain().filter(facts -> facts.state() == JobState.REPORTED).isPresent()) {
       wants.addAll(exchange.lateSampleWants(job, now));
@@ -346,7 +349,8 @@ public final class JobMachine {
     if (!job.resultTaken() && !job.ticket().spec().isDeliveredOncePaid()) {
       wants.add(new Effect.DeliverResult());
     }
-    // Delay the evidence while time allows, so that large results arrive before the verdict.
+    // A job that is paid on delivery uploads its result before its evidence, as long as time
+    // allows. A large result then reaches the coordinator before the verdict.
     boolean delivering =
         job.ticket().spec().has(ContainerFeature.PAID_ON_DELIVERY)
             && !job.resultTaken()

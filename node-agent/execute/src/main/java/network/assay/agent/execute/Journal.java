@@ -6,12 +6,12 @@ import network.assay.contracts.protocol.TelemetryBatch;
 
 /**
  * The agent's crash-safe store of jobs. Each write is one transaction and is durable when the
- * method returns, so a crash leaves a prefix of the writes. A finished job keeps its outcome and
- * the record of what was signed, and its other data is deleted.
+ * method returns. A finished job keeps its outcome and the record of what was signed, and its other
+ * data is deleted.
  */
 public interface Journal extends SignOnce {
 
-  /** The kinds of data that are stored until a job ends. Each is written once. */
+  /** The kinds of data that are stored until a job ends. Each is written once, except VOUCHER. */
   enum Artifact {
     INPUT,
     /** The oracles' nonces, encoded as section 11 of the bundle. */
@@ -34,7 +34,7 @@ public interface Journal extends SignOnce {
      * The consumer's highest voucher, ABI-encoded and signed. Only this artifact is overwritten.
      */
     VOUCHER,
-    /** The reason why a rental ended. Its GPUs are then free, even if its volume is unsaved. */
+    /** Why a rental ended. Once this is stored, the rental's GPUs count as free for other jobs. */
     RENTAL_END,
     /** Marks a rental that has paid its first minute, and so may evict interruptible rentals. */
     MAY_EVICT,
@@ -42,7 +42,6 @@ public interface Journal extends SignOnce {
     KEPT_UNTIL
   }
 
-  /** A job's last recorded state. */
   record Entry(Assignment assignment, Phase phase, String note) {}
 
   /** Records a new job. Does nothing if the job is already recorded. */
@@ -53,8 +52,9 @@ public interface Journal extends SignOnce {
   record Promise(Assignment assignment, byte[] input) {}
 
   /**
-   * Stores a new promise. Call it before sending the Accept, because the coordinator may open the
-   * job and crash before it notifies the agent. A known promise is left unchanged.
+   * Stores a job that is accepted before it is on chain, unless it is stored already. Call this
+   * before sending the Accept, because the coordinator may create the job on chain and then crash
+   * without notifying the agent.
    */
   void promise(Promise promise);
 
@@ -63,14 +63,14 @@ public interface Journal extends SignOnce {
   /** Records a job that was accepted in advance and is now on chain, and deletes its promise. */
   void openPromised(Promise promise);
 
-  /** Deletes a promise whose order can no longer be opened, or went to another device. */
+  /** Deletes a job accepted in advance, if its order has expired or went to another device. */
   void dropPromise(long jobId);
 
   void phase(long jobId, Phase phase, String note);
 
   Optional<Entry> find(long jobId);
 
-  /** Returns at most {@code limit} jobs, newest first. */
+  /** Deletes a job accepted in advance, if it expired or reached the chain without that Accept. */
   List<Entry> recent(int limit);
 
   /** Returns the jobs whose phase is not CLOSED. */
@@ -87,7 +87,7 @@ public interface Journal extends SignOnce {
   int unitCount(long jobId);
 
   /**
-   * Stores a finished unit, which is a part of a job that can be re-run. Call it in unit order.
+   * Stores a finished unit: a part of a job that can be re-run. Units must be stored in order.
    *
    * @param rows the unit's intermediate values, as concatenated Merkle leaves
    * @param result the unit's result, as a Merkle leaf
@@ -96,7 +96,6 @@ public interface Journal extends SignOnce {
 
   StoredUnit unit(long jobId, int unit);
 
-  /** A unit as stored by {@link #putUnit}. */
   @SuppressWarnings("ArrayRecordComponent") // The arrays are large buffers that are never compared.
   record StoredUnit(byte[] rows, byte[] result) {}
 

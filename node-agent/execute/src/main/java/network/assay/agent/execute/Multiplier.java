@@ -23,7 +23,6 @@ public interface Multiplier {
    */
   void rows(Operands operands, SortedSet<Integer> rows, RowSink sink) throws InterruptedException;
 
-  /** Receives each computed row. */
   @FunctionalInterface
   interface RowSink {
     void accept(int row, int[] entries);

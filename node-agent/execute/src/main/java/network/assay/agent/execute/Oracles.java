@@ -33,8 +33,8 @@ public interface Oracles {
       throws PortException;
 
   /**
-   * Returns the revealed sampling seeds whose sampled values this oracle has not received. The list
-   * is empty if the oracle does not support this call.
+   * Returns the sampling seeds for which this oracle still needs the sampled values. The list is
+   * empty if the oracle does not support this call.
    */
   List<Signed<DrawReveal>> unopened(Committee committee, Address oracle, long jobId)
       throws PortException;

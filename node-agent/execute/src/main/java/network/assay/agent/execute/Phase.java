@@ -12,12 +12,11 @@ public enum Phase {
   EXECUTING,
   /** The WorkCommit is signed. The agent uploads evidence and the values that oracles sample. */
   COMMITTED,
-  /** A verdict is on chain. The agent keeps the evidence until it is final and pay is claimed. */
+  /** A verdict is on chain. Evidence is kept until the verdict is final and the pay is claimed. */
   REPORTED,
   /** The agent cannot complete the job, and is submitting a Fail. */
   FAILING,
   /** The job is refunded but can still be judged FRAUD, so evidence and locked stake are kept. */
   LIABLE,
-  /** Nothing is left to do. */
   CLOSED
 }

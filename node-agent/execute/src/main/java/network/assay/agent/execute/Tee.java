@@ -18,12 +18,12 @@ public interface Tee {
   record Attestation(int family, byte[] evidence) {}
 
   /**
-   * Returns evidence for {@code reportData}, with everything that is needed to verify it.
+   * Returns TEE evidence for {@code reportData}, with everything that is needed to verify it.
    *
    * @param notBeforeS the earliest timestamp that the evidence may carry, in Unix seconds of chain
    *     time
-   * @throws PortException if the hardware produces no evidence, so that a job that requires
-   *     attestation is not paid
+   * @throws PortException if the hardware produces no evidence; a job that requires attestation is
+   *     then not paid
    */
   Attestation attest(Bytes32 reportData, long notBeforeS) throws PortException;
 
@@ -53,8 +53,8 @@ public interface Tee {
   }
 
   /**
-   * Returns a variant of this TEE that attests an inference enclave. Its {@link #obstacle} allows
-   * the oracles' policies to differ, because a batch of responses does not name a policy.
+   * Returns a variant of this TEE for inference. Its {@link #obstacle} does not require the oracles
+   * to share one attestation policy, because a batch of responses names no policy.
    */
   default Tee inference() {
     return this;

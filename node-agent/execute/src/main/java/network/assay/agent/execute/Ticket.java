@@ -26,7 +26,6 @@ public record Ticket(
     return assignment.offer().message();
   }
 
-  /** Returns the message that the device signs to accept the job. */
   public Accept accept() {
     return new Accept(jobId(), orderHash, offerHash, spec.inputRoot());
   }

@@ -28,11 +28,10 @@ public interface WorkloadRuntime {
   WorkPlan plan(JobSpec spec, byte[] input) throws WorkRefusedException;
 
   /**
-   * Runs the input's units in order from {@code firstUnit}, and passes each to the sink before
-   * starting the next. An interrupt takes effect at the next unit.
+   * Runs the input's units (parts that can be re-run) in order from {@code firstUnit}. Each result
+   * goes to the sink before the next unit starts. An interrupt takes effect between units.
    *
    * @throws WorkRefusedException if the work cannot be done
-   * @throws InterruptedException if the thread is interrupted
    */
   void run(JobSpec spec, byte[] input, int firstUnit, UnitSink sink)
       throws WorkRefusedException, InterruptedException;
@@ -50,16 +49,15 @@ public interface WorkloadRuntime {
     throw new WorkRefusedException(model + " is not a chat model.");
   }
 
-  /** Receives each finished unit. */
   @FunctionalInterface
   interface UnitSink {
     void accept(UnitWork unit);
   }
 
   /**
-   * One finished unit.
+   * The output of one unit of work.
    *
-   * @param rows one row per token, each as long as the embedding
+   * @param rows one vector per token, each as long as the embedding
    */
   @SuppressWarnings("ArrayRecordComponent") // The arrays are large buffers that are never compared.
   record UnitWork(int unit, float[][] rows, float[] embedding) {

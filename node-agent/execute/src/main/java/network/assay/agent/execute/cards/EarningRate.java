@@ -27,7 +27,7 @@ final class EarningRate {
     }
   }
 
-  /** Decays past sales by the time that the model was unloaded, so that new sales count more. */
+  /** Lowers the weight of past sales after the model was unloaded for {@code asleepMs}. */
   void fade(long asleepMs) {
     double kept = Math.pow(0.5, asleepMs / HALF_LIFE_MS);
     earned *= kept;
@@ -38,7 +38,7 @@ final class EarningRate {
     earned *= share;
   }
 
-  /** Keeps the rate but shrinks its history, so that the next minutes of sales dominate it. */
+  /** Cuts the weight of past sales to one minute's worth, so new sales soon dominate the rate. */
   void retest() {
     double kept = AWAKE_MIN_MS / Math.max(AWAKE_MIN_MS, awakeMs);
     earned *= kept;

@@ -41,7 +41,6 @@ public record ContainerLimits(
     }
   }
 
-  /** Returns limits of 1 core, 256 MiB of memory, 64 processes, 64 MiB of disk and one minute. */
   public static ContainerLimits small() {
     return new ContainerLimits(1_000, 256 * MIB, 64, 64 * MIB, 1_000, 60_000, 1 << 20);
   }

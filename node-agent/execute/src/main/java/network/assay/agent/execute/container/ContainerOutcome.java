@@ -10,10 +10,10 @@ import network.assay.contracts.protocol.ContentRoot;
  *
  * @param exitCode the exit code of its first process: 128 + n after signal n, or empty if nothing
  *     ran
- * @param outputs the output files, sorted by path; empty unless the run {@linkplain #delivered()
- *     delivered} a result, or the consumer also pays for a failed run
+ * @param outputs the output files, sorted by path. A run that has not {@linkplain #delivered()
+ *     delivered} a result has outputs only if the consumer also pays for failed runs.
  * @param assignedGpus the identifiers of its GPUs if a cluster chose them; otherwise empty
- * @param limitsHit a sentence for each limit that it reached, whether or not that ended it
+ * @param limitsHit one message for each limit that the container reached, even if it kept running
  */
 public record ContainerOutcome(
     EndReason reason,
@@ -75,7 +75,7 @@ public record ContainerOutcome(
     return exitCode.isPresent() && reason != EndReason.DEVICE_MISSING && reason != EndReason.KILLED;
   }
 
-  /** Returns a copy without outputs, in which a successful run has the reason OUTPUT_REFUSED. */
+  /** Returns a copy without outputs. A delivered result gets the reason OUTPUT_REFUSED. */
   public ContainerOutcome withoutOutputs() {
     return new ContainerOutcome(
         delivered() ? EndReason.OUTPUT_REFUSED : reason,

@@ -231,7 +231,7 @@ public record ContainerSpec(
   /**
    * Returns a copy with another working directory.
    *
-   * @param folder an absolute path in the container, which fails to start if it does not exist
+   * @param folder an absolute path in the container; if it is missing, the container does not start
    */
   public ContainerSpec startedIn(String folder) {
     return new ContainerSpec(
@@ -239,7 +239,10 @@ public record ContainerSpec(
         options);
   }
 
-  /** Returns the specification of one of the job's services, with the same limits and devices. */
+  /**
+   * Returns the specification of a service container that runs beside this one. The service has the
+   * same limits and devices.
+   */
   public ContainerSpec of(ContainerSetup.Service service) {
     int at = service.image().lastIndexOf('@');
     Set<ContainerFeature> features = new HashSet<>(options.features());
@@ -286,8 +289,8 @@ public record ContainerSpec(
   }
 
   /**
-   * Returns a string that identifies this run. Empty options are omitted to match what older agents
-   * stored, so that an upgraded agent resumes their containers.
+   * Returns this specification as a string that identifies the run. Empty options are omitted, so
+   * the string matches what older agent versions stored and their containers can be resumed.
    */
   public String identity() {
     String suffix = ", options=" + RunOptions.NONE + "]";

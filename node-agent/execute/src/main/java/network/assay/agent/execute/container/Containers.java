@@ -78,7 +78,7 @@ public record Containers(
         .toList();
   }
 
-  /** The GPUs that a new job may get. */
+  /** Returns the GPUs offered to new jobs, without those that earn more by serving models. */
   public GpuPool offeredCards() {
     List<GpuPool.Card> usable = usableCards().cards();
     List<String> offered =
@@ -87,7 +87,7 @@ public record Containers(
     return new GpuPool(usable.stream().filter(card -> offered.contains(card.uuid())).toList());
   }
 
-  /** Returns the GPUs that an accepted job may get, even those on which models now earn more. */
+  /** Returns the GPUs that an accepted job may use, however much they earn by serving models. */
   public GpuPool usableCards() {
     return new GpuPool(
         cards.cards().stream()
@@ -110,7 +110,7 @@ public record Containers(
         sandbox, most, keys, cards, range, payment, programs, availability, shared);
   }
 
-  /** Returns the id of a job's run, which is stable across restarts. */
+  /** Returns the id of a job's container run. The id is the same after an agent restart. */
   public static RunId runId(long jobId) {
     return new RunId("job-" + Long.toHexString(jobId));
   }

@@ -20,8 +20,9 @@ public record EndFacts(
   private static final int SIGKILL = 128 + 9;
 
   /**
-   * Returns why the container ended. An external stop takes precedence over a limit. A container
-   * that reached a memory, process or disk limit but exited with code 0 has EXITED.
+   * Returns why the container ended. If the agent stopped the container for a reason other than a
+   * limit, that reason takes precedence. A container that reached a memory, process or disk limit
+   * but exited with code 0 is reported as EXITED.
    */
   public EndReason reason() {
     if (exitCode != SIGKILL && stoppedFor.filter(EndReason.ENDED::equals).isPresent()) {

@@ -33,7 +33,7 @@ public record GpuPool(List<Card> cards) {
     return new GpuPool(List.of());
   }
 
-  /** Returns the pool of NVIDIA GPUs that have a CDI name, which a container needs to use one. */
+  /** Returns the NVIDIA GPUs that have a Container Device Interface (CDI) name, as a pool. */
   public static GpuPool of(List<String> uuids, Set<String> cdiNames) {
     return of(uuids, cdiNames, NVIDIA);
   }
@@ -64,8 +64,9 @@ public record GpuPool(List<Card> cards) {
   }
 
   /**
-   * Returns why containers cannot use a GPU that has no CDI name, if the cause is known. NVIDIA's
-   * toolkit lists only the partitions of a GPU in MIG mode, and under WSL only {@code all}.
+   * Returns why containers cannot use a GPU that has no CDI name, if the cause is known. For a GPU
+   * in MIG mode, NVIDIA's toolkit lists only the partitions. Under WSL, it lists only the device
+   * {@code all}.
    */
   public static Optional<String> unsupported(String uuid, int index, Set<String> cdiNames) {
     List<String> names = cdiNames.stream().filter(name -> name.startsWith(NVIDIA + "=")).toList();
@@ -80,17 +81,12 @@ public record GpuPool(List<Card> cards) {
         : Optional.empty();
   }
 
-  /**
-   * Chooses {@code count} free GPUs.
-   *
-   * @param taken the UUIDs of the GPUs in use
-   * @return empty if too few are free
-   */
+  /** Chooses {@code count} GPUs whose UUIDs are not in {@code taken}, or empty if too few exist. */
   public Optional<List<Card>> choose(int count, Set<String> taken) {
     return choose(count, taken, SharedCards.NONE);
   }
 
-  /** Chooses free GPUs, preferring those on which models earn least. */
+  /** Chooses free GPUs, preferring those that earn the least by serving models. */
   public Optional<List<Card>> choose(int count, Set<String> taken, SharedCards shared) {
     Map<String, Double> earnings = new HashMap<>();
     cards.forEach(card -> earnings.put(card.uuid(), shared.earningsPerHour(card.uuid())));

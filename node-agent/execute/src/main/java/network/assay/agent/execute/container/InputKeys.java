@@ -22,7 +22,6 @@ public interface InputKeys {
    */
   byte[] open(Bytes32 digest, InputSealing.Purpose purpose, byte[] blob);
 
-  /** Returns the empty key set, for an agent that publishes no input key. */
   static InputKeys none() {
     return new InputKeys() {
       @Override

@@ -38,8 +38,8 @@ record EvidenceFile(Family family, byte[] raw, List<byte[]> beside) {
   private static final Pattern JSON_START = Pattern.compile("\\s*(\\{|\\[|//)");
 
   /**
-   * The order of preference when a file holds several types of evidence. The most informative type
-   * is first.
+   * The order in which the main evidence is chosen when a file holds several types of evidence. The
+   * most informative type is first.
    */
   private static final List<Family> ORDER =
       List.of(
@@ -121,7 +121,6 @@ record EvidenceFile(Family family, byte[] raw, List<byte[]> beside) {
     return (compact & 3) == 1 && compact >> 2 > SHORT_BYTES && compact >> 2 < bytes.length;
   }
 
-  /** Returns a copy with more attachments, such as signed objects embedded in the JSON. */
   private EvidenceFile with(List<byte[]> more) {
     List<byte[]> all = new ArrayList<>(beside);
     all.addAll(more);
@@ -156,8 +155,9 @@ record EvidenceFile(Family family, byte[] raw, List<byte[]> beside) {
   }
 
   /**
-   * Returns the evidence without bytes left over after an SNP report: a line ending, or the runtime
-   * data of Azure's HCL structure (size, version and report type 2, as 32-bit words).
+   * Returns the evidence, without the extra bytes that may follow an SNP report. The extra bytes
+   * are whitespace, or the runtime data of Azure's HCL structure. That data is recognised by its
+   * header of three 32-bit words: size, version and report type 2.
    */
   byte[] trimmed() {
     if (family != Family.SNP || raw.length <= SnpReport.BYTES || raw[0] == 0 || raw[1] != 0) {

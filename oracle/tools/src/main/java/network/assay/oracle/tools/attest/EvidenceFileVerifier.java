@@ -28,7 +28,7 @@ public final class EvidenceFileVerifier {
   private final Attestation attestation = Verifiers.all();
   private final Map<List<Path>, SuppliedFiles> piles = new ConcurrentHashMap<>();
 
-  /** Detects the family of raw or wrapped evidence. Returns empty if there is no evidence. */
+  /** Returns the type of the evidence in the bytes, such as TDX, or empty if none is found. */
   public Optional<Family> family(byte[] bytes) {
     try {
       return Optional.of(EvidenceFile.find(bytes, attestation).family());
@@ -38,10 +38,11 @@ public final class EvidenceFileVerifier {
   }
 
   /**
-   * Reads the raw or wrapped evidence in a file, with the wrapping's other values as attachments.
+   * Reads the evidence in a file. Other values in the file, such as other JSON members, become
+   * attachments.
    *
    * @param chains files with certificates to attach
-   * @throws AttestException UNREADABLE, TOO_LONG or UNKNOWN_EVIDENCE
+   * @throws AttestException for example UNREADABLE, TOO_LONG or UNKNOWN_EVIDENCE
    */
   public Evidence evidence(Path file, List<Path> chains) {
     EvidenceFile found = EvidenceFile.find(Appraiser.read(file), attestation);
@@ -88,7 +89,10 @@ public final class EvidenceFileVerifier {
     return PolicyJudge.judge(appraisal, policy, Expectations.none(), at);
   }
 
-  /** Returns the time at which the most Intel collateral is valid, or empty if there is none. */
+  /**
+   * Returns a time at which the largest number of the supplied Intel collateral items are valid
+   * together. Returns empty if the files hold no Intel collateral.
+   */
   public Optional<Instant> commonTime(List<Path> collateral) {
     SuppliedFiles pile = pile(collateral, Instant.EPOCH);
     List<CollateralItem> bounded =

@@ -18,10 +18,12 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Extracts DCAP collateral from the layouts that services and libraries use, without changing
- * signed bytes. The layouts are one JSON document per quote ({@code tcb_info} or {@code tcbInfo}
- * with an inner or separate signature, {@code pck_crl} and issuer chains, as C strings or bytes),
- * an HTTP response with headers, percent-encoded chains, and signed objects nested in JSON.
+ * Extracts Intel DCAP collateral from the file layouts that services and libraries use, without
+ * changing signed bytes. The layouts are a JSON document per quote, an HTTP response with headers,
+ * a percent-encoded certificate chain, and signed objects nested in JSON.
+ *
+ * <p>The JSON document holds {@code tcb_info} or {@code tcbInfo}, whose signature may be a separate
+ * member. It also holds {@code pck_crl} and issuer chains, as C strings or bytes.
  */
 final class QuoteCollateral {
   private static final int BYTES_MAX = 8 << 20;
@@ -46,7 +48,7 @@ final class QuoteCollateral {
 
   private QuoteCollateral() {}
 
-  /** Returns each part in its vendor's format, or an empty list if the layout is unknown. */
+  /** Splits a file into collateral items in Intel's formats. An unknown layout yields no items. */
   static List<byte[]> parts(byte[] raw) {
     int first = 0;
     while (first < raw.length && raw[first] <= ' ' && raw[first] >= 0) {
@@ -118,7 +120,6 @@ final class QuoteCollateral {
     parts.add(whole.getBytes(UTF_8));
   }
 
-  /** Removes the trailing NUL characters of a C string. */
   private static String terminated(String text) {
     int end = text.length();
     while (end > 0 && text.charAt(end - 1) == 0) {
@@ -173,7 +174,7 @@ final class QuoteCollateral {
     }
   }
 
-  /** Returns the index of the opening brace directly before a member, or -1. */
+  /** Returns the index of the opening brace directly before the JSON key at {@code at}, or -1. */
   private static int before(String text, int at) {
     int open = at - 1;
     while (open >= 0 && text.charAt(open) <= ' ') {

@@ -77,7 +77,7 @@ record Result(
         Optional.empty());
   }
 
-  /** Returns the result for unusable input, which gives no verdict on the evidence. */
+  /** Returns the result for input that cannot be verified at all, such as an unreadable file. */
   static Result unusable(Optional<String> family, AttestException refusal) {
     return new Result(
         family,
@@ -92,7 +92,6 @@ record Result(
         Optional.empty());
   }
 
-  /** Returns a copy that includes the signed attestation result (EAR), a JWT. */
   Result signed(String jwt) {
     return new Result(
         family,

@@ -63,7 +63,7 @@ record SuppliedFiles(
    * Reads and classifies files and folders.
    *
    * @param now the time to use for items without a timestamp of their own
-   * @throws AttestException UNREADABLE, TOO_MANY_FILES
+   * @throws AttestException UNREADABLE, TOO_MANY_FILES or TOO_LONG
    */
   static SuppliedFiles read(List<Path> paths, Instant now) {
     Set<Path> files = new LinkedHashSet<>();
@@ -132,7 +132,7 @@ record SuppliedFiles(
     }
   }
 
-  /** Returns a copy that adds the other values from the evidence's file, classified by content. */
+  /** Returns a copy with the values found next to the evidence, as collateral or attachments. */
   SuppliedFiles with(List<byte[]> beside, Instant now) {
     if (beside.isEmpty()) {
       return this;
@@ -174,14 +174,12 @@ record SuppliedFiles(
     try {
       return Yaml.looksLike(yaml) ? Yaml.toJson(yaml) : yaml;
     } catch (AttestException e) {
-      // The text only starts like YAML.
+      // The text looks like YAML at its start, but does not parse.
       return yaml;
     }
   }
 
-  /**
-   * Adds the bytes to the items if they are collateral, raw or encoded. Returns whether they are.
-   */
+  /** Adds the bytes to {@code items} and returns true if they are raw or encoded collateral. */
   private static boolean inspected(
       byte[] bytes, String name, Instant now, List<CollateralItem> items, List<byte[]> others) {
     for (byte[] form : forms(bytes)) {
@@ -190,7 +188,7 @@ record SuppliedFiles(
         addIfCertificates(form, others);
         return true;
       } catch (CollateralException e) {
-        // This form is not collateral. The whole file may still be an attachment.
+        // Not collateral in this encoding. The caller may still keep the file as an attachment.
       }
     }
     return false;
@@ -234,12 +232,13 @@ record SuppliedFiles(
         String version = Rim.parse(raw).version().toLowerCase(Locale.ROOT);
         into.add(Item.of(Kind.NVIDIA_RIM, Rim.BY_VERSION + version, raw));
       } catch (AttestException e) {
-        // The manifest is unreadable, so verifiers treat it as missing.
+        // Skip the alias: NVIDIA's reference manifest (RIM) does not parse, so it has no version.
       }
     } else if (item.kind() == Kind.AMD_VCEK && !item.key().equals("vcek")) {
       into.add(Item.of(Kind.AMD_VCEK, "vcek", raw, item.issuerChain()));
     } else if (item.kind() == Kind.TPM_AK_CHAIN) {
-      // This kind is the fallback for any chain, so search all subject names for Intel's.
+      // Any unrecognised certificate chain is classified as TPM_AK_CHAIN, so this may be one of
+      // Intel's chains. Check the name of every certificate in it.
       if (names(raw, "SGX TCB Signing")) {
         into.add(Item.of(Kind.INTEL_TCB_SIGNING_CHAIN, "tcb-signing", raw, item.issuerChain()));
       } else if (names(raw, "Intel SGX")) {
@@ -265,7 +264,10 @@ record SuppliedFiles(
         .anyMatch(item -> Arrays.equals(item.raw(), raw));
   }
 
-  /** Returns the evidence's own attachments, then the supplied ones, up to the limit. */
+  /**
+   * Returns the evidence's attachments, then the user's files, without duplicates. The list has at
+   * most {@code Evidence.ATTACHMENTS_MAX} entries.
+   */
   List<byte[]> attachments(List<byte[]> own) {
     Set<String> seen = new LinkedHashSet<>();
     List<byte[]> all = new ArrayList<>();

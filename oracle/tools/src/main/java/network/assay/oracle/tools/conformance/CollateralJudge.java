@@ -74,7 +74,10 @@ final class CollateralJudge {
     return finding.holds() == wanted ? null : finding.toString();
   }
 
-  /** Returns null if Intel's signature is valid or invalid as the row expects, or else a reason. */
+  /**
+   * Checks Intel's signature on a JSON document. Returns null if the outcome is what the manifest's
+   * row expects, or else a description of the mismatch.
+   */
   private @Nullable String signedJson(Row row, byte[] raw, String name) throws IOException {
     String text = new String(raw, ISO_8859_1);
     int from = text.indexOf(':', text.indexOf("\"" + name + "\"")) + 1;
@@ -166,7 +169,8 @@ final class CollateralJudge {
   }
 
   /**
-   * Returns a reason unless a file of no known kind is JSON, plain text or at most 64 bytes long.
+   * Checks a file that is not a known kind of collateral. Returns null if the file is JSON, plain
+   * text or at most 64 bytes long, or else an error message.
    */
   private static @Nullable String other(Row row, byte[] raw, String start) {
     String first = start.strip();

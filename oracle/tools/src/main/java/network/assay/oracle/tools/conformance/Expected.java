@@ -2,7 +2,9 @@ package network.assay.oracle.tools.conformance;
 
 import java.util.Set;
 
-/** Tells apart the checks of a verifier's policy from the checks of the evidence's authenticity. */
+/**
+ * Separates policy checks, such as the ban on debug mode, from checks that evidence is authentic.
+ */
 final class Expected {
   private static final Set<String> CHOICES =
       Set.of("debug", "vmpl", "tcb.status", "measurements", "policy.debug", "policy.grade");

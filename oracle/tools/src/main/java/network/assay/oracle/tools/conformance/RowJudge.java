@@ -82,7 +82,7 @@ final class RowJudge {
     return collateral.problem(row, raw, beside(row));
   }
 
-  /** Checks that a vendor's root is a pinned one. A file without certificates passes. */
+  /** Returns an error if a certificate in the file is not a pinned vendor root, or else null. */
   private static @Nullable String anchor(byte[] raw) {
     List<Cert> certs;
     try {
@@ -119,7 +119,11 @@ final class RowJudge {
     return genuine(row, family, found);
   }
 
-  /** Checks that only policy claims fail, and that debug mode is detected if the row expects it. */
+  /**
+   * Checks evidence that the row declares authentic, and returns the mismatches or null. Only
+   * policy checks may fail, and the PCK checks if the row says that the PCK chain is external. If
+   * the row mentions debug mode, the evidence must be rejected.
+   */
   private static @Nullable String genuine(Row row, Family family, Appraisal found) {
     List<String> wrong = new ArrayList<>();
     boolean external = row.says("needs external PCK chain");
@@ -153,7 +157,7 @@ final class RowJudge {
         .anyMatch(claim -> claim.name().endsWith(end) && claim.outcome() == Outcome.HOLDS);
   }
 
-  /** Returns whether a row of the same group states that another key signed this quote. */
+  /** Returns whether the manifest says that this quote's .msg and .sig files must not verify. */
   private boolean otherKey(Row row) {
     String name = row.name().substring(row.name().lastIndexOf("__") + 2);
     String stem = name.replaceAll("\\.(msg|sig)$", "");
@@ -165,7 +169,10 @@ final class RowJudge {
             .anyMatch(other -> other.expected().contains(stem + ".msg/.sig do NOT"));
   }
 
-  /** Checks that the row's key verifies no report of its group, and that a report is rejected. */
+  /**
+   * Checks a row whose file is a deliberately wrong key. With that key, no report in the same group
+   * of files may be accepted, and at least one must be rejected. Returns the mismatch or null.
+   */
   private @Nullable String wrongKey(Row row) throws IOException {
     boolean rejected = false;
     for (Path other : beside(row)) {

@@ -16,7 +16,8 @@ import network.assay.oracle.verify.attest.Claim;
 import network.assay.oracle.verify.attest.Claim.Outcome;
 
 /**
- * Checks that a DCAP quote, with given collateral and time, gets the TCB status of Intel's rules.
+ * Checks that a DCAP quote gets the TCB status that Intel's rules prescribe for the scenario's
+ * collateral and time.
  */
 final class ScenarioJudge {
   private static final List<String> COLLATERAL =
@@ -49,7 +50,10 @@ final class ScenarioJudge {
     }
   }
 
-  /** Compares the appraisal with the scenario. Only policy claims, such as debug, may fail. */
+  /**
+   * Compares the appraisal with the scenario's expected outcome. Every check must pass, except
+   * policy checks such as the ban on debug mode.
+   */
   private static Verdict judged(
       String id, String want, Map<String, String> record, Appraisal found) {
     String status = found.tcbStatus().orElse("none");

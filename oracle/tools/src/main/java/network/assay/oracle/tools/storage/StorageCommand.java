@@ -9,7 +9,7 @@ import network.assay.contracts.service.wallet.Chain;
 import network.assay.oracle.tools.rewards.RewardsCommand;
 import picocli.CommandLine.Command;
 
-/** {@code assay storage}. */
+/** The {@code assay storage} command. */
 @Command(
     name = "storage",
     description =
