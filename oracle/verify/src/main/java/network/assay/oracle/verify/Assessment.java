@@ -8,7 +8,6 @@ import network.assay.contracts.protocol.PackedVerdict;
 /** The result of an oracle's verification of one job's evidence. */
 public sealed interface Assessment {
 
-  /** Every check that was made, in order. */
   List<Checked> findings();
 
   /** Returns the last finding of this check, or empty if the check did not run. */

@@ -33,7 +33,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BundleIntake {
 
-  /** The row limit of an embeddings job (a row per token): one per input byte, two per passage. */
+  /**
+   * The most rows (one per token) that an embeddings job can have. The bound allows one token for
+   * each input byte, plus two for each passage.
+   */
   public static final long ROWS_MAX = Passages.INPUT_BYTES_MAX + 2L * Passages.PASSAGES_MAX;
 
   private final ChainJob job;
@@ -46,7 +49,6 @@ public final class BundleIntake {
   /**
    * Prepares the intake of one bundle.
    *
-   * @param markets provides the EIP-712 domain of the job's Order, Offer and Accept
    * @param nowS the chain time when checking for an acknowledgement. It is empty when checking for
    *     a verdict, which must not depend on the time.
    */
@@ -67,7 +69,6 @@ public final class BundleIntake {
    */
   public record Result(List<Checked> findings, @Nullable Usable accepted) {
 
-    /** The first finding that did not pass, which explains why the bundle was refused. */
     public Optional<Checked> refusal() {
       return findings.stream().filter(checked -> !checked.finding().holds()).findFirst();
     }

@@ -42,7 +42,6 @@ public record ChainJob(
     this(jobId, state, orderHash, offerHash, device, price, epoch, acceptedAt, Optional.empty());
   }
 
-  /** Rejects values that the contracts cannot store. */
   public ChainJob {
     if (metering.isPresent() != JobIds.isMetered(jobId)) {
       throw new IllegalArgumentException(

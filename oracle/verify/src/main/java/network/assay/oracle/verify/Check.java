@@ -44,7 +44,10 @@ public enum Check {
   ACCEPTANCE(Kind.DECISIVE),
   /** The TEE evidence is valid, if the grade requires it. */
   ATTESTATION(Kind.DECISIVE),
-  /** The job's telemetry batches form a chain. The result is recorded, but does not affect pay. */
+  /**
+   * The job's telemetry batches are signed, and each contains the hash of the previous one. The
+   * result is recorded, but does not affect pay.
+   */
   TELEMETRY(Kind.INFORMATIVE),
   /** Re-running a sampled step of a program, or a whole training, gives the committed result. */
   RERUN(Kind.DECISIVE);

@@ -64,8 +64,8 @@ final class ContainerRules implements WorkRules {
     }
     boolean metered = job.metering().isPresent();
     int exitCode = evidence.payableExitCode(spec.container().orElseThrow(), metered);
-    // Refuse pay on delivery for a metered job: without the consumer's Acceptance, a device could
-    // bill every funded second.
+    // A metered job must not be paid on delivery, that is, without the consumer's Acceptance. The
+    // device could otherwise bill every funded second.
     boolean unchecked = metered && spec.has(ContainerFeature.PAID_ON_DELIVERY);
     return declared(evidence, spec, bundle.ciphertext().length, exitCode)
         .and("INVALID_SPEC", unchecked, false)

@@ -69,7 +69,7 @@ final class EmbeddingsRules implements WorkRules {
             evidence.draws(),
             evidence.openings());
     findings.add(new Checked(Check.OPENINGS, opened.finding()));
-    // Compare the opened rows even if others are missing, because they may already prove fraud.
+    // Compare the rows that the device revealed even if others are missing: they may prove fraud.
     if (!opened.rows().isEmpty()) {
       Replay.Result replay = Replay.compare(model.get(), passages, band.get(), opened.rows());
       findings.add(new Checked(Check.ROWS, replay.rows()));

@@ -19,7 +19,7 @@ import network.assay.oracle.verify.work.SignedOpening;
  * @param batchesElsewhere the job's telemetry batches that were received outside the bundle
  * @param replicas for replicated work, the evidence of all replicas, including this one
  */
-@SuppressWarnings("ArrayRecordComponent") // The bundle is only parsed and hashed.
+@SuppressWarnings("ArrayRecordComponent") // The array is only parsed and hashed, never changed.
 public record EvidenceCase(
     byte[] bundle,
     ChainJob job,
@@ -41,10 +41,6 @@ public record EvidenceCase(
     this(bundle, job, committee, domains, draws, openings, batchesElsewhere, Optional.empty());
   }
 
-  /**
-   * Rejects a committee of another epoch, draws by non-members, duplicate draws and too many
-   * openings.
-   */
   public EvidenceCase {
     draws = List.copyOf(draws);
     openings = List.copyOf(openings);

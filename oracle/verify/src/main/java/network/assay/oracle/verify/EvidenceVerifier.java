@@ -54,8 +54,8 @@ public final class EvidenceVerifier {
   }
 
   /**
-   * Assesses one job. An embeddings job costs one run of the model for each unit with a sampled and
-   * opened row, which is at most 124 runs.
+   * Assesses one job's evidence. For an embeddings job, this runs the model once for each passage
+   * with a row that was sampled and revealed, which is at most 124 runs.
    */
   public Assessment assess(EvidenceCase evidence) {
     BundleIntake.Result intake =
@@ -105,8 +105,8 @@ public final class EvidenceVerifier {
   }
 
   /**
-   * Whether oracles draw a sample. They do so for every supported grade, except for ACCEPTED jobs
-   * and attested containers.
+   * Whether oracles check a random sample of the job's work. They do so for every supported grade,
+   * except for ACCEPTED jobs and attested containers.
    */
   private boolean isDrawn(JobSpec spec, Grade grade) {
     return canVerify(spec, grade) && grade != Grade.ACCEPTED && !spec.isAttestedContainer();

@@ -64,7 +64,6 @@ public sealed interface Finding {
     return this instanceof Accepted;
   }
 
-  /** Describes the finding in one line of text. */
   default String describe() {
     return switch (this) {
       case Accepted(String what) -> what;

@@ -17,7 +17,10 @@ import network.assay.oracle.verify.work.ModelRunner;
 /** The rules for matrix jobs. Each oracle checks its sampled rows exactly, without a model. */
 final class MatrixRules implements WorkRules {
 
-  /** Checks the result's root. {@link #evidence} checks the fields that depend on the input. */
+  /**
+   * Checks that the WorkCommit's result root equals its work root. {@link #evidence} checks the
+   * fields that depend on the input.
+   */
   @Override
   public Same commit(Same so, WorkCommit commit, JobSpec spec) {
     return so.and("WRONG_COMMIT_RESULT", commit.plaintextRoot(), commit.workRoot());

@@ -12,8 +12,8 @@ public record Metering(long runUntil, BigInteger paid) {
   private static final long MS = 1_000;
 
   /**
-   * Returns the provider's total pay: the whole seconds that the device reported, capped at {@code
-   * runUntil}, and at least what vouchers have paid.
+   * Returns the provider's total pay. It covers the whole seconds that the device reported, up to
+   * {@code runUntil}, and is never less than what vouchers have already paid.
    *
    * @param price the price per second
    * @param wallMs the untrusted run time that the device signed

@@ -24,7 +24,7 @@ import network.assay.oracle.verify.work.SignedOpening;
  * @param files the files' contents if images are compared, and otherwise empty
  */
 public record ReplicaAnswer(ContainerEvidence evidence, SortedMap<String, byte[]> files) {
-  /** The most pixels that are compared per answer. Any further files must be identical. */
+  /** The most pixels that one comparison may cover. Images beyond that must be identical. */
   private static final long PIXELS_MAX = 8L * Frame.PIXELS_MAX;
 
   /**
@@ -70,7 +70,7 @@ public record ReplicaAnswer(ContainerEvidence evidence, SortedMap<String, byte[]
         .anyMatch(file -> FilePackage.isStored(evidence, file, spec.resultBytesMax()));
   }
 
-  /** Returns the first answer that the device signed and that matches its WorkCommit. */
+  /** Returns the first revealed result that the device signed and that matches its WorkCommit. */
   static Optional<ReplicaAnswer> of(
       List<SignedOpening> openings, JobSpec spec, WorkCommit commit, Eip712Domain market) {
     return openings.stream()

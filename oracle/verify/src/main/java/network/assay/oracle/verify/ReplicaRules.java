@@ -118,7 +118,8 @@ final class ReplicaRules implements WorkRules {
 
   private static Optional<ReplicaAnswer> answer(
       byte[] bundle, List<SignedOpening> openings, JobSpec spec, Eip712Domain market) {
-    WorkCommit commit = EvidenceBundle.parse(bundle).workCommit(); // Cannot fail: it passed intake.
+    // Parsing cannot fail, because the bundle has passed the intake checks.
+    WorkCommit commit = EvidenceBundle.parse(bundle).workCommit();
     return ReplicaAnswer.of(openings, spec, commit, market);
   }
 

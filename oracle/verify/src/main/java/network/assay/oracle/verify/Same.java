@@ -16,7 +16,6 @@ final class Same {
     return new Same(null);
   }
 
-  /** Compares two values, unless an earlier comparison failed. */
   Same and(String reason, Object got, Object want) {
     return difference != null || got.equals(want)
         ? this

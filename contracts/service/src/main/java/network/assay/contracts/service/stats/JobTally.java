@@ -21,7 +21,7 @@ public final class JobTally {
   public @Nullable Bytes32 orderHash;
   public @Nullable Address consumer;
 
-  /** When the job was funded, chain time in seconds. */
+  /** When the job was funded, in seconds of chain time. */
   public @Nullable Long orderedS;
 
   public @Nullable String orderedTx;
@@ -103,7 +103,7 @@ public final class JobTally {
         slashed = slashed.add(e.taken());
         slashedTx = tx;
       }
-      default -> {} // Other events affect neither amounts nor times.
+      default -> {}
     }
   }
 
@@ -137,7 +137,10 @@ public final class JobTally {
     refunded = refunded.add(back);
   }
 
-  /** Counts a refund, except the unused escrow that a fixed-price job returns before it ends. */
+  /**
+   * Adds a refund to the total. A fixed-price job's refund before its end is not counted, because
+   * it only returns unused escrow.
+   */
   private void giveBack(BigInteger amount) {
     if (endedS != null || unit != Offer.FIXED) {
       refunded = refunded.add(amount);

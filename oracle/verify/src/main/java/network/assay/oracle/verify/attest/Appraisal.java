@@ -57,7 +57,7 @@ public record Appraisal(
     return of(family, claims, Optional.empty(), List.of(), facts);
   }
 
-  /** Returns a copy with this underlying appraisal, and with its TCB status and advisories. */
+  /** Attaches the underlying appraisal, if any, and adopts its TCB status and advisories. */
   public Appraisal restingOn(Optional<Appraisal> other) {
     return other
         .map(below ->
@@ -75,7 +75,6 @@ public record Appraisal(
     return finding.holds();
   }
 
-  /** Returns the claim with this name, or empty if that check did not run. */
   public Optional<Claim> claim(String name) {
     return claims.stream().filter(claim -> claim.name().equals(name)).findFirst();
   }

@@ -23,7 +23,6 @@ public record AttestationSlot(Finding finding, Bytes32 digest) {
 
   private static final String TAG = "assay/attestation/v1";
 
-  /** Creates the result for accepted evidence. */
   public static AttestationSlot of(Finding accepted, int family, byte[] evidence) {
     if (!accepted.holds() || family == NONE) {
       throw new IllegalArgumentException(
@@ -42,7 +41,10 @@ public record AttestationSlot(Finding finding, Bytes32 digest) {
     return Keccak.hash(Bytes.start().utf8(TAG).u8(family).raw(Keccak.hash(evidence)).toArray());
   }
 
-  /** Returns the result if no attestation was ordered, or this oracle has no policy for it. */
+  /**
+   * Returns a result without a digest, and leaves the TEE evidence unverified. It applies when the
+   * Order requires no attestation, or when this oracle has no policy for it.
+   */
   public static AttestationSlot judge(EvidenceBundle bundle, Grade grade) {
     return without(finding(bundle, grade));
   }

@@ -12,7 +12,7 @@ import java.util.Locale;
  */
 public record Claim(String name, Outcome outcome, String got, String want) {
 
-  /** The length limit of a text, because claims are logged and the evidence is untrusted. */
+  /** The length limit of {@code got} and {@code want}, which may be untrusted and are logged. */
   public static final int CHARS_MAX = 400;
 
   /** A check's result. MISSING means that it could not run, which prevents acceptance. */
@@ -22,7 +22,6 @@ public record Claim(String name, Outcome outcome, String got, String want) {
     MISSING
   }
 
-  /** Validates the name and truncates the texts. */
   public Claim {
     if (!named(name)) {
       throw new IllegalArgumentException(

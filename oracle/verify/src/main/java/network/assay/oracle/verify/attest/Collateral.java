@@ -61,14 +61,14 @@ public interface Collateral {
    * One item of collateral, with the certificates that were delivered with it.
    *
    * @param sha256 the hash of {@code raw} in lower-case hex
-   * @param issuerChain PEM or DER, as delivered (PCS sends it in a header); may be empty
+   * @param issuerChain the issuer's certificates in PEM or DER, as delivered; may be empty. Intel's
+   *     certification service (PCS) sends them in an HTTP header.
    */
   record Item(Kind kind, String key, byte[] raw, String sha256, List<byte[]> issuerChain) {
 
     /** The size limit of an item. Even a large revocation list is smaller than 1 MB. */
     public static final int RAW_BYTES_MAX = 2 << 20;
 
-    /** Checks the size before anything is parsed. */
     public Item {
       if (raw.length == 0 || raw.length > RAW_BYTES_MAX) {
         throw new AttestException(

@@ -18,7 +18,6 @@ public record Evidence(Family family, byte[] raw, List<byte[]> attachments) {
   /** The limit on attachments. A host with 8 GPUs and 4 switches sends about 30. */
   public static final int ATTACHMENTS_MAX = 64;
 
-  /** Checks the sizes before anything is parsed. */
   public Evidence {
     if (raw.length == 0 || raw.length > RAW_BYTES_MAX) {
       throw new AttestException(

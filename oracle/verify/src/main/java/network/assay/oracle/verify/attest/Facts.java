@@ -27,7 +27,6 @@ public record Facts(
     Optional<Instant> validFrom,
     Optional<Instant> validUntil) {
 
-  /** Copies the maps, preserving their order. */
   public Facts {
     measurements = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(measurements));
     identity = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(identity));
@@ -37,7 +36,6 @@ public record Facts(
     return new Builder().build();
   }
 
-  /** Collects facts as a verifier reads them. */
   public static final class Builder {
     private Optional<byte[]> reportData = Optional.empty();
     private final Map<String, String> measurements = new LinkedHashMap<>();
@@ -53,7 +51,6 @@ public record Facts(
       return this;
     }
 
-    /** Adds a measurement in lower-case hex. */
     @CanIgnoreReturnValue
     public Builder measurement(String name, String hex) {
       measurements.put(name, hex);
@@ -73,14 +70,13 @@ public record Facts(
       return this;
     }
 
-    /** Sets the SHA-256 of the pinned root certificate, in lower-case hex. */
     @CanIgnoreReturnValue
     public Builder signedBy(String sha256) {
       signedBy = Optional.of(sha256);
       return this;
     }
 
-    /** Narrows the validity period to its intersection with this one. */
+    /** Narrows the validity period to its overlap with the given period. */
     @CanIgnoreReturnValue
     public Builder valid(Instant from, Instant until) {
       validFrom = Optional.of(validFrom.filter(old -> old.isAfter(from)).orElse(from));

@@ -32,7 +32,6 @@ public enum Family {
     return label;
   }
 
-  /** Returns the family with this code, or empty for 0 and for unknown codes. */
   public static Optional<Family> ofCode(int code) {
     for (Family family : values()) {
       if (family.code == code) {

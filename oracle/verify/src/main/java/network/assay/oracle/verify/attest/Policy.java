@@ -45,7 +45,7 @@ public record Policy(Map<Family, Rules> families) {
     families = Map.copyOf(families);
   }
 
-  /** Returns the family's rules, or rules that accept no TCB status if it has none. */
+  /** Returns the family's rules. A family without rules gets rules that accept no TCB status. */
   public Rules rules(Family family) {
     return families.getOrDefault(family, NOTHING);
   }
@@ -56,8 +56,8 @@ public record Policy(Map<Family, Rules> families) {
   }
 
   /**
-   * The default policy: every family, a TCB that is up to date or needs only software hardening,
-   * and no debug mode. It checks no measurements, so the caller must add them.
+   * Returns the default policy, which covers every family. The TCB must be up to date or need only
+   * software hardening, and debug mode is rejected. The caller must add the measurements to check.
    */
   public static Policy production() {
     Map<Family, Rules> rules = new java.util.EnumMap<>(Family.class);

@@ -51,7 +51,8 @@ public final class TrustAnchors {
               Anchor.NVIDIA_RIM,
               "nvidia-rim.pem",
               "12977b5115acb0381179279fffeb5a8c4d264971ebb32298023a465fa41df5d1"),
-          // Azure's vTPM keys: "Trusted Launch FAQ", learn.microsoft.com/azure/virtual-machines.
+          // Azure's vTPM root. Source: "Trusted Launch FAQ",
+          // learn.microsoft.com/azure/virtual-machines.
           new Pinned(
               Anchor.TPM_AZURE,
               "tpm-azure.pem",
@@ -84,7 +85,6 @@ public final class TrustAnchors {
     return roots.getOrDefault(anchor, List.of());
   }
 
-  /** Returns the roots of all purposes. */
   public List<Cert> all() {
     return roots.values().stream().flatMap(List::stream).toList();
   }
@@ -116,7 +116,6 @@ public final class TrustAnchors {
   public static final class Builder {
     private final Map<Anchor, List<Cert>> roots = new EnumMap<>(Anchor.class);
 
-    /** Trusts a root for this purpose only. */
     @CanIgnoreReturnValue
     public Builder trust(Anchor anchor, Cert root) {
       roots.computeIfAbsent(anchor, a -> new ArrayList<>()).add(root);

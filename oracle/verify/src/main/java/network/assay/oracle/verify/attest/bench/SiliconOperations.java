@@ -74,7 +74,7 @@ public final class SiliconOperations {
 
   private static boolean refuses(FamilyVerifier verifier, Evidence evidence, Instant at) {
     try {
-      // Truncated evidence must throw before any signature check, so any appraisal is an error.
+      // Truncated evidence must make the parser throw, so reaching the next line is an error.
       boolean accepted = accepts(verifier, evidence, at);
       throw new IllegalStateException("cut evidence was read, accepted: " + accepted);
     } catch (AttestException e) {

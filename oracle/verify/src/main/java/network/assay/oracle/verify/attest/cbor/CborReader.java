@@ -102,7 +102,7 @@ public final class CborReader {
   }
 
   /**
-   * Consumes the break byte that ends an indefinite-length item, and returns whether it was next.
+   * Consumes the break byte (the end of an indefinite-length item) and returns true, if it is next.
    */
   private boolean broken() {
     if (in.remaining() > 0 && in.peek() == 0xff) {

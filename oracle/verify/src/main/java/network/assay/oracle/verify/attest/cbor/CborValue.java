@@ -11,13 +11,11 @@ public sealed interface CborValue {
   /** An integer (major types 0 and 1). The reader rejects values of 2^63 or more. */
   record Int(long value) implements CborValue {}
 
-  /** A byte string (major type 2). */
   record Bytes(byte[] value) implements CborValue {}
 
   /** A text string (major type 3) of well-formed UTF-8. */
   record Text(String value) implements CborValue {}
 
-  /** An array (major type 4). */
   record Array(List<CborValue> items) implements CborValue {}
 
   /** A map (major type 5) in encoded order, with distinct text or integer keys. */

@@ -30,7 +30,7 @@ public record CoseSign1(byte[] payload, byte[] signature, byte[] toBeSigned) {
   /** Whether the bytes begin like a COSE_Sign1 message. */
   public static boolean looksLike(byte[] raw) {
     int at = raw.length > 0 && (raw[0] & 0xff) == TAG ? 1 : 0;
-    // The protected header follows the array's header, as a byte string that holds {1: -35}.
+    // 0x44 starts the protected header: a four-byte string that encodes {1: -35} (ES384).
     return raw.length > at + 6 && (raw[at] & 0xff) == ARRAY_4 && raw[at + 1] == 0x44;
   }
 

@@ -33,7 +33,7 @@ public final class CollateralNeeds {
     };
   }
 
-  /** An event log needs no collateral itself, but its attached quotes do. */
+  /** Returns the collateral for the quotes attached to an event log. The log itself needs none. */
   private static List<Need> beside(Evidence evidence) {
     List<Need> all = new ArrayList<>();
     var verifiers = Verifiers.all();
