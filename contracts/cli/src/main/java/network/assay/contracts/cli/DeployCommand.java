@@ -326,7 +326,7 @@ final class DeployCommand implements Callable<Integer> {
       List<CheckResult> models) {
     DescriptionFile published = DescriptionFile.write(file, deployment, book);
     List<CheckResult> contracts = DeploymentCheck.run(rpc, deployment);
-    // After an upgrade, only the contracts that it created are sent for source verification.
+    // After an upgrade, sources lists only the new contracts, so only those are verified.
     List<CheckResult> requested =
         new ArrayList<>(
             verification.run(

@@ -111,7 +111,8 @@ final class DoctorCommand implements Callable<Integer> {
         Optional.ofNullable(
                 network == null && model != null ? System.getenv("ASSAY_NETWORK") : network)
             .map(NetworkAddress::parse)
-            // With --config, skip the cache: its addresses can be as outdated as the file's.
+            // With --config, load the network description afresh: a cached copy could have the same
+            // outdated addresses as the configuration file.
             .map(address -> config == null ? address.loadCached() : address.load());
     if (model != null && described.flatMap(NetworkDescription::coordinator).isEmpty()) {
       throw new ParameterException(

@@ -37,7 +37,7 @@ final class VerificationInputs {
     this.contracts = contracts;
   }
 
-  /** Returns an instance for the launcher's source checkout, or empty if it is not compiled. */
+  /** Returns an instance for the checkout at assay.home, or empty if Forge has not built it. */
   static Optional<VerificationInputs> ofCheckout() {
     return Optional.ofNullable(System.getProperty("assay.home"))
         .map(home -> Path.of(home, "contracts"))
@@ -50,7 +50,7 @@ final class VerificationInputs {
     Map<String, Path> written = new LinkedHashMap<>();
     for (Map.Entry<String, Deployment.Contract> each : deployment.contracts().entrySet()) {
       String name = each.getKey();
-      // Skip a token that an older release deployed: this checkout lacks its source.
+      // Skip a TeamDollar from an older release: its code differs from this checkout's.
       if (name.equals("TeamDollar") && !isSameCode(artifact(name), each.getValue())) {
         continue;
       }

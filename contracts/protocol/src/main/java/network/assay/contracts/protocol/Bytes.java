@@ -18,7 +18,6 @@ public final class Bytes {
     return start(128);
   }
 
-  /** Starts a buffer with the given initial capacity in bytes. It grows as needed. */
   public static Bytes start(int expected) {
     return new Bytes(expected);
   }

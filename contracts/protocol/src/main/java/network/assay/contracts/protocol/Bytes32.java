@@ -51,7 +51,7 @@ public final class Bytes32 implements Comparable<Bytes32> {
     out.putLong(w0).putLong(w1).putLong(w2).putLong(w3);
   }
 
-  /** The bytes as an unsigned big-endian number. */
+  /** Returns the bytes as an unsigned big-endian number. */
   public BigInteger toUnsigned() {
     return new BigInteger(1, toArray());
   }

@@ -7,9 +7,11 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 /**
- * A provider's record of a container's run (docs/PROTOCOL.md §5). It forms section 13 of a bundle
- * and the start of the sealed result, and its hash is the WorkCommit's workRoot. The device signs
- * it, but nobody can verify it by re-running the container.
+ * A provider's record of a container's run (docs/PROTOCOL.md §5).
+ *
+ * <p>The record is section 13 of the evidence bundle that oracles receive, and it also starts the
+ * consumer's encrypted result. The device signs its hash as the WorkCommit's workRoot, but nobody
+ * can verify the record by re-running the container.
  *
  * @param image the 32 bytes of the image digest
  * @param counters resource usage reported by the kernel; an unknown value is empty, never 0
@@ -57,7 +59,6 @@ public record ContainerEvidence(
    */
   public record Blind(long jobId, Bytes32 salt) {}
 
-  /** Creates evidence without a {@link Blind}, for a job that is not replicated. */
   public ContainerEvidence(
       Bytes32 image,
       int exitCode,

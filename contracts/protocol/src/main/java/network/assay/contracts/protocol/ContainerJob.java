@@ -79,7 +79,10 @@ public record ContainerJob(
     }
   }
 
-  /** The resource limits that the agent enforces. A failure names the limit that was exceeded. */
+  /**
+   * The resource limits that the agent enforces. If a job fails because it exceeds a limit, the
+   * failure names that limit.
+   */
   public record Limits(
       int cpuMillis,
       long memoryBytes,
@@ -114,7 +117,6 @@ public record ContainerJob(
               + logBytesMax);
     }
 
-    /** Returns the time limit in seconds, rounded up. */
     public long timeS() {
       return Math.ceilDiv(timeMs, 1_000L);
     }
@@ -290,7 +292,10 @@ public record ContainerJob(
     }
   }
 
-  /** Creates a job with no features, except file-names if an output's path needs it. */
+  /**
+   * Creates a job whose only possible feature is {@code FILE_NAMES}. That feature is set if an
+   * output path is not a plain file name, as {@code FileNames.isPlain} defines it.
+   */
   public ContainerJob(
       String image,
       String imageName,
@@ -342,7 +347,7 @@ public record ContainerJob(
     return features.contains(feature);
   }
 
-  /** Whether the provider is paid for the run, whatever the consumer thinks of the result. */
+  /** Whether the provider is paid for the run without the consumer's approval of the result. */
   public boolean paysForUsage() {
     return has(ContainerFeature.PAID_ON_DELIVERY) || has(ContainerFeature.VOUCHERS);
   }
@@ -353,7 +358,6 @@ public record ContainerJob(
         || (has(ContainerFeature.VOUCHERS) && has(ContainerFeature.FULL_RESULT));
   }
 
-  /** Returns a copy with the given working directory. */
   public ContainerJob startedIn(String folder) {
     return new ContainerJob(
         image, imageName, argv, env, outputs, egress, limits, gpus, serve, folder, sealedTo,

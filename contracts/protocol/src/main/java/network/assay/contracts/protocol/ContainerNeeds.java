@@ -60,12 +60,11 @@ public record ContainerNeeds(
     return new ContainerNeeds(sealed, egress, serve, extended, level);
   }
 
-  /** Returns a copy that also requires support for encrypted inputs. */
   public ContainerNeeds ofSealed() {
     return new ContainerNeeds(true, egress, serve, extended, attested);
   }
 
-  /** Returns the hash that represents these requirements in place of a model id. */
+  /** Returns the hash of these requirements, which an offer lists among its model ids. */
   public Bytes32 capability() {
     return Keccak.hashUtf8(
         "assay/workload/container"
@@ -92,7 +91,7 @@ public record ContainerNeeds(
         }
       }
     }
-    // Attestation is itself a feature, so only extended combinations can include it.
+    // Attestation is a ContainerFeature, so it is added only to combinations with extended = true.
     List<ContainerNeeds> withFeatures = met.stream().filter(ContainerNeeds::extended).toList();
     EnumSet.range(Attested.NONE, attested).stream()
         .skip(1)

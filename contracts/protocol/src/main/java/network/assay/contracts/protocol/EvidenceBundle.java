@@ -10,9 +10,9 @@ import java.util.List;
  * docs/PROTOCOL.md §5.
  *
  * @param spec exact bytes of the job specification
- * @param ciphertext the sealed result, {@code enc(32) ‖ ct}
- * @param attestation evidence bytes of {@code attestationFamily}; empty for family 0 (none)
- * @param container section 13, {@link ContainerEvidence}; empty where there is none
+ * @param ciphertext the encrypted result: HPKE's 32-byte encapsulated key, then the ciphertext
+ * @param attestation the TEE evidence; empty if {@code attestationFamily} is 0 (no TEE)
+ * @param container the encoded {@link ContainerEvidence} (section 13); empty if the job has none
  */
 public record EvidenceBundle(
     byte[] spec,
@@ -122,7 +122,7 @@ public record EvidenceBundle(
     return out.toArray();
   }
 
-  /** Encodes section 11 of the bundle, whose hash is the {@code oracleNonce} of every batch. */
+  /** Encodes the nonces (bundle section 11). Telemetry batches contain the hash of these bytes. */
   public static byte[] encodeNonces(List<SignedNonce> nonces) {
     Bytes out = Bytes.start().u8(nonces.size());
     for (SignedNonce nonce : nonces) {
@@ -179,7 +179,7 @@ public record EvidenceBundle(
         container);
   }
 
-  /** Reads section 13. An empty section is rejected, so that "absent" has only one encoding. */
+  /** Reads the container evidence. It may be omitted but not empty, so the encoding is unique. */
   private static byte[] container(ByteReader in) {
     byte[] bytes = section(in, 13, ContainerEvidence.BYTES_MAX);
     if (bytes.length == 0) {

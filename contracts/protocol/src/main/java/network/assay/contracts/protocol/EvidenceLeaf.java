@@ -16,7 +16,7 @@ public record EvidenceLeaf(
     Bytes32 bundleHash) {
   public static final int SIZE = 8 + 32 + 32 + 20 + 1 + 32 + 1 + 5 * 32;
 
-  /** The attestation digest of a device without a TEE, which is never shown as attested. */
+  /** The value of {@code attestationDigest} for a job that has no TEE attestation. */
   public static final Bytes32 ATTESTATION_NONE = Keccak.hashUtf8("assay/attestation/none");
 
   /** The digest for unusable telemetry: missing, invalid, or with a repeated sequence number. */

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 public final class FilePackage {
   public static final int FILES_MAX = 64;
 
-  /** The limit on input files with {@link ContainerFeature#FILE_NAMES}. */
+  /** The most input files that a job may have if it lists {@link ContainerFeature#FILE_NAMES}. */
   public static final int FILES_MAX_EXTENDED = 1_000;
 
   /** If a result would exceed its size limit, files larger than this are stored separately. */

@@ -36,10 +36,9 @@ public final class Hex {
     }
   }
 
-  /** Whether the text contains an upper-case hex digit, A to F. */
   public static boolean hasCapital(String text) {
     for (int i = 0; i < text.length(); i++) {
-      // A single unsigned comparison is faster than two, which would often be mispredicted.
+      // Test the range A-F with one unsigned comparison. Two would often be mispredicted.
       if ((char) (text.charAt(i) - 'A') <= 'F' - 'A') {
         return true;
       }

@@ -46,7 +46,7 @@ public record JobSpec(
     long deleteAfterS,
     Optional<Replicas> replicas,
     boolean longPassages) {
-  /** Ten years. */
+  /** The longest time after which a job may ask for its data to be deleted: ten years. */
   public static final long DELETE_AFTER_S_MAX = 315_360_000L;
 
   private static final String LONG_PASSAGES = "longPassages";
@@ -135,7 +135,7 @@ public record JobSpec(
         false);
   }
 
-  /** Returns a copy with the flag set or cleared. Older software rejects a job that sets it. */
+  /** Returns a copy with longPassages set or cleared. Older software rejects that field. */
   public JobSpec withLongPassages(boolean enabled) {
     return new JobSpec(
         version,
@@ -178,7 +178,6 @@ public record JobSpec(
         resultBytesMax);
   }
 
-  /** Returns a copy of this container job that several providers run. */
   public JobSpec replicated(Replicas several) {
     return new JobSpec(
         version,
@@ -243,7 +242,10 @@ public record JobSpec(
         Optional.empty());
   }
 
-  /** Returns the id that a matching offer must list: a model, program or container capability. */
+  /**
+   * Returns the id that an offer must list to match this job. It is the model's id, the listed
+   * program's id, or the hash of the container's {@link ContainerNeeds}.
+   */
   public Bytes32 readiness() {
     return container
         .map(job ->
@@ -380,7 +382,7 @@ public record JobSpec(
   private static final Map<String, String> ABSENT =
       Map.of("workingDirectory", "", "sealedTo", Bytes32.ZERO.hex());
 
-  /** The JSON shape of version 2. */
+  /** The JSON fields of version 2, which describes a container job. */
   private record ContainerShape(
       int version,
       String workload,
@@ -492,7 +494,7 @@ public record JobSpec(
     return value != null;
   }
 
-  /** Removes and returns the features. An empty list is rejected, as older software does. */
+  /** Removes and parses the "features" field. Like older software, it rejects an empty list. */
   private static Set<ContainerFeature> takeFeatures(ObjectNode members) {
     JsonNode names = members.remove(FEATURES);
     Set<ContainerFeature> features = EnumSet.noneOf(ContainerFeature.class);
@@ -505,7 +507,7 @@ public record JobSpec(
     return features;
   }
 
-  /** Removes and reads the field. An explicit 0 is invalid, so the default has one encoding. */
+  /** Removes and parses deleteAfterS. The default, 0, is valid only by omitting the field. */
   private static long takeDeleteAfter(JsonNode tree) {
     if (!(tree instanceof ObjectNode object) || !object.has(DELETE_AFTER)) {
       return 0;

@@ -12,7 +12,6 @@ import java.util.Optional;
  */
 public record Markets(Eip712Domain fixed, Optional<Eip712Domain> metered) {
 
-  /** Returns the domains of a deployment that has no RateMarket. */
   public static Markets onlyFixed(Eip712Domain market) {
     return new Markets(market, Optional.empty());
   }

@@ -17,7 +17,7 @@ public record OpenedRow(
     List<Bytes32> workPath,
     byte[] resultLeaf,
     List<Bytes32> resultPath) {
-  /** The most rows that a device reveals at once: four for each of at most 31 oracles. */
+  /** The most rows in one opening: four sampled rows for each of at most 31 oracles. */
   public static final int COUNT_MAX = 124;
 
   private static final int LEAF_BYTES_MAX = 8 + 4 * 8192;

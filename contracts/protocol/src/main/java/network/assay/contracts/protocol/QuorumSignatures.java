@@ -16,7 +16,7 @@ import java.util.TreeMap;
 public record QuorumSignatures(long bitmask, byte[] signatures) {
   private static final int EACH = 64;
 
-  /** Packs exactly {@code quorum} signatures, those of the lowest indices. */
+  /** Packs exactly a quorum of the signatures, choosing the lowest committee indices. */
   public static QuorumSignatures pack(Committee committee, Map<Integer, Signature> byIndex) {
     SortedMap<Integer, Signature> sorted = new TreeMap<>(byIndex);
     if (sorted.size() < committee.quorum()) {

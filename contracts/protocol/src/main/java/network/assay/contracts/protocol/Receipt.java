@@ -275,7 +275,6 @@ public record Receipt(
     return field == null ? "missing or extra members" : "a bad or unknown " + field;
   }
 
-  /** Returns the unauthenticated entries sorted by key, for printing. */
   public Map<String, String> hints() {
     return new TreeMap<>(unauthenticated);
   }

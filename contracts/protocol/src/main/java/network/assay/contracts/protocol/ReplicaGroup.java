@@ -23,7 +23,7 @@ public record ReplicaGroup(Order first, Replicas replicas, Eip712Domain market) 
   /** A provider that was drawn for a seat, and the hash of its offer. */
   public record Member(Address provider, Bytes32 offerHash) {}
 
-  /** Returns the group of an Order, which must have a valid seat and allow only one attempt. */
+  /** Returns the Order's group. Throws if its replica number is too high or it allows retries. */
   public static ReplicaGroup of(Order member, Replicas replicas, Eip712Domain market) {
     int seat = seatOf(member);
     if (seat >= replicas.count() || member.attemptsMax() != 1) {
@@ -40,7 +40,7 @@ public record ReplicaGroup(Order first, Replicas replicas, Eip712Domain market) 
     return (int) (order.salt() & SEAT_MASK);
   }
 
-  /** Returns the salt of the given seat, derived from the salt of any Order in the group. */
+  /** Returns the salt for replica number {@code seat}, given the salt of any Order in the group. */
   public static long salt(long any, int seat) {
     return (any & ~SEAT_MASK) | seat;
   }

@@ -33,7 +33,6 @@ public final class ResultSealing {
         new X25519PrivateKeyParameters(secret.toArray(), 0).generatePublicKey().getEncoded());
   }
 
-  /** Generates a one-time X25519 secret. */
   public static Bytes32 newSecret(SecureRandom random) {
     return Bytes32.of(new X25519PrivateKeyParameters(random).getEncoded());
   }

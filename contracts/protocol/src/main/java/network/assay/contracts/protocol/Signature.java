@@ -59,8 +59,8 @@ public final class Signature {
   }
 
   /**
-   * The 64 bytes {@code r‖s} of the same signature with s chosen so that v is 27: the form in which
-   * a quorum's signatures go on chain.
+   * Returns the 64 bytes {@code r‖s} in which a quorum's signatures go on chain. If v is 28, s is
+   * replaced by the group order minus s, so that v is always 27 and can be omitted.
    */
   public byte[] toNormalised64() {
     BigInteger s = v() == 27 ? s() : Secp256k1.ORDER.subtract(s());

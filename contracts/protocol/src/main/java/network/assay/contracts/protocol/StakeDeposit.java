@@ -2,7 +2,7 @@ package network.assay.contracts.protocol;
 
 import java.math.BigInteger;
 
-/** A deposit from a wallet into stake. The StakeManager derives the EIP-3009 nonce from it. */
+/** A provider's stake deposit. Its digest is the nonce of the EIP-3009 transfer that pays it. */
 public record StakeDeposit(Address provider, BigInteger amount, long salt) implements TypedStruct {
   public static final StructType TYPE =
       StructType.of("StakeDeposit(address provider,uint96 amount,uint64 salt)");

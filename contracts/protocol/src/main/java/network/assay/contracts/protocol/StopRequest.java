@@ -8,7 +8,6 @@ package network.assay.contracts.protocol;
 public final class StopRequest {
   private StopRequest() {}
 
-  /** Returns the text that the wallet displays and signs. */
   public static String text(Bytes32 orderHash) {
     return "Assay: stop the order " + orderHash.hex();
   }

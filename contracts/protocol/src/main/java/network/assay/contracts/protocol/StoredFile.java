@@ -10,7 +10,7 @@ package network.assay.contracts.protocol;
  * @param key the decryption key, which is used only for this file
  */
 public record StoredFile(long bytes, Bytes32 root, Bytes32 sealedRoot, Bytes32 key) {
-  /** The size limit: more than any disk holds, but thousands of sizes still sum within a long. */
+  /** The file size limit, 1 PiB. Thousands of such sizes can be added without overflow. */
   public static final long BYTES_MAX = 1L << 50;
 
   public StoredFile {

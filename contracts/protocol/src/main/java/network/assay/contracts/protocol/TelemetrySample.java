@@ -61,7 +61,6 @@ public record TelemetrySample(
     return out.toArray();
   }
 
-  /** Reads exactly {@code count} samples. */
   public static List<TelemetrySample> decodeAll(byte[] bytes, long count) {
     ByteReader in = new ByteReader(bytes);
     if (count > bytes.length / 33) {

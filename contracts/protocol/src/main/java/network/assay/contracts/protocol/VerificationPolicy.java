@@ -93,7 +93,7 @@ public final class VerificationPolicy {
     return Keccak.hashUtf8(ATTESTED_CONTAINER_V1_TEXT + rules.hex());
   }
 
-  /** The policy of a container at grade ACCEPTED. */
+  /** Returns the id of the policy for a container job at grade ACCEPTED. */
   public static Bytes32 accepted(JobSpec spec) {
     return spec.has(ContainerFeature.PAID_ON_DELIVERY) ? DELIVERED_V1 : ACCEPTED_V1;
   }

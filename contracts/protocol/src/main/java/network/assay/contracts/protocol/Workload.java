@@ -24,7 +24,8 @@ public enum Workload {
 
   private final String text;
 
-  @SuppressWarnings("ImmutableEnumChecker") // Bytes32 is immutable.
+  // This enum field is safe to share, because Bytes32 is immutable.
+  @SuppressWarnings("ImmutableEnumChecker")
   private final Bytes32 capability;
 
   Workload(String text) {
@@ -32,12 +33,10 @@ public enum Workload {
     this.capability = Keccak.hashUtf8("assay/workload/" + text + "/v1");
   }
 
-  /** Returns the workload's name in job specifications. */
   public String text() {
     return text;
   }
 
-  /** Returns the numeric precisions that the workload supports. */
   public List<String> precisions() {
     return switch (this) {
       case EMBEDDINGS -> List.of("fp32", "tf32", "fp16", "bf16");

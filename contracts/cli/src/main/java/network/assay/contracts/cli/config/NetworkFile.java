@@ -180,7 +180,8 @@ public record NetworkFile(
                 .formatted(Files.size(file), FILE_BYTES_MAX));
       }
       NetworkFile read = parse(Files.readAllBytes(file));
-      new Committee(1, read.keys(), read.pins()); // Throws if the contract would reject it.
+      // Throws if the OracleCommittee contract would reject these keys and pins.
+      new Committee(1, read.keys(), read.pins());
       DescriptionFile.validate(read);
       return read;
     } catch (IOException e) {

@@ -50,7 +50,7 @@ public record SignerChoice(
     }
   }
 
-  /** Opens the key of a {@code --key} option. */
+  /** Returns a signer for the key file that a {@code --key} option names. */
   public static TxSigner openFile(Path key, @Nullable Path passwordFile) {
     return new SignerChoice(
             Optional.of(key),

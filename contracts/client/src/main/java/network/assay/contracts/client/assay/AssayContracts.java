@@ -95,8 +95,8 @@ public final class AssayContracts {
   }
 
   /**
-   * Reconstructs a fixed-price job's outcome from contract state alone. Returns empty unless the
-   * verdict is OK and pays in full for this result.
+   * Returns a fixed-price job's outcome without reading logs, if the verdict is OK and pays the
+   * full price for {@code resultHash}. Returns empty for any other verdict or result.
    */
   public Optional<JobOutcome> paidOutcome(long jobId, JobCard card, Bytes32 resultHash) {
     JobFacts job = market.job(jobId);
@@ -185,7 +185,7 @@ public final class AssayContracts {
     return events;
   }
 
-  /** Returns the total price of further jobs for which the provider has enough free stake. */
+  /** Returns the total price of new jobs that the provider's unlocked stake can still back. */
   public BigInteger escrowCovered(Address provider) {
     return money()
         .freeStake(provider)

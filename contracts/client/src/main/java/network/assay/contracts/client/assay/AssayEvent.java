@@ -13,7 +13,7 @@ public sealed interface AssayEvent {
     long jobId();
   }
 
-  /** A job event that is not part of a dispute. */
+  /** An event of a job's normal life cycle, as opposed to an event of a dispute. */
   sealed interface OfJob extends AboutJob {}
 
   record JobFunded(
@@ -148,7 +148,7 @@ public sealed interface AssayEvent {
   record DisputeResolved(long jobId, int code, BigInteger paid, boolean upheld)
       implements AboutJob {}
 
-  /** The court recomputed a matrix entry, and found that the committed {@code got} is wrong. */
+  /** The DisputeCourt found that a committed matrix entry is {@code got}, not {@code want}. */
   record WrongEntryProven(
       long jobId, Address challenger, long round, long i, long j, BigInteger got, BigInteger want)
       implements AboutJob {}
@@ -178,7 +178,10 @@ public sealed interface AssayEvent {
   record ReportAccepted(long epoch, long seq, Bytes32 digest, Bytes32 evidenceRoot, int count)
       implements AssayEvent {}
 
-  /** Verdicts were skipped because of wrong job records. Resending the report can apply them. */
+  /**
+   * A report was accepted, but some verdicts were skipped because their JobCards were wrong.
+   * Submitting the report again with the correct JobCards applies those verdicts.
+   */
   record ReportIncomplete(long epoch, long seq, Bytes32 digest, BigInteger wrongCards)
       implements AssayEvent {}
 

@@ -2,7 +2,6 @@ package network.assay.contracts.client.assay;
 
 /** The result of one check of a deployment or a machine. */
 public sealed interface CheckResult {
-  /** What was checked, in a few words. */
   String check();
 
   /** Whether the check failed or could not be run. An unknown result never counts as healthy. */

@@ -31,7 +31,7 @@ public final class ContractReader {
     return call.decode(rpc.compareCall(call.toString(), request));
   }
 
-  /** Whether the view reverts. Two endpoints must agree on that, as on any other result. */
+  /** Whether the view function reverts. If several endpoints are configured, two must agree. */
   boolean reverts(Address contract, Call<?> call) {
     CallRequest request = CallRequest.view(contract.hex(), call.data());
     return rpc.compareRead(call.toString(), question -> reverts(question, request));

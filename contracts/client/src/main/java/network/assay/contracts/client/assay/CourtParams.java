@@ -94,7 +94,7 @@ public record CourtParams(
     return BigInteger.valueOf(count * 1_000_000);
   }
 
-  /** Seconds by which a dispute can outlast a verdict's challenge window. */
+  /** Returns how many seconds a dispute can continue after the challenge window has ended. */
   public long disputeS() {
     return Math.max(answerWindowS, voteWindowS) + graceS;
   }

@@ -125,7 +125,7 @@ public record Deployment(
         .toList();
   }
 
-  /** Whether the token is one of Assay's own worthless dollars. */
+  /** Whether the token is a test token without value: TestDollar or TeamDollar. */
   public boolean hasTestToken() {
     return Stream.of("TestDollar", "TeamDollar")
         .map(this::find)
@@ -175,7 +175,6 @@ public record Deployment(
     return Eip712Domain.assay(chainId, market);
   }
 
-  /** Returns the EIP-712 domains of the JobMarket and, if it is deployed, the RateMarket. */
   public Markets markets() {
     return new Markets(
         marketDomain(), find("RateMarket").map(at -> Eip712Domain.assay(chainId, at)));
@@ -226,7 +225,6 @@ public record Deployment(
         isMetered ? place("RateMarket").hex() : "");
   }
 
-  /** Returns the addresses of the JobMarket and, if it is deployed, the RateMarket. */
   public Set<Address> marketAddresses() {
     return find("RateMarket").map(metered -> Set.of(market, metered)).orElse(Set.of(market));
   }
@@ -246,7 +244,7 @@ public record Deployment(
     return Eip712Domain.assay(chainId, committee);
   }
 
-  /** The token's own domain, for EIP-3009. */
+  /** Returns the token's EIP-712 domain, in which EIP-3009 payments are signed. */
   public Eip712Domain tokenDomain() {
     return new Eip712Domain(tokenName, tokenVersion, BigInteger.valueOf(chainId), token);
   }

@@ -52,7 +52,7 @@ public record DeploymentPlan(
     panel = List.copyOf(panel);
   }
 
-  /** A plan whose test dollar anyone can mint. */
+  /** Creates a plan without a minter, so that anyone can mint the test token. */
   public DeploymentPlan(
       Optional<Token> token,
       Address permit2,
@@ -92,7 +92,7 @@ public record DeploymentPlan(
         Optional.empty());
   }
 
-  /** A plan with the default telemetry. */
+  /** Creates a plan with the default telemetry parameters. */
   public DeploymentPlan(
       Optional<Token> token,
       Address permit2,
@@ -130,7 +130,7 @@ public record DeploymentPlan(
         TelemetryParams.defaults());
   }
 
-  /** A plan with the default parameters of the inference market. */
+  /** Creates a plan with the default parameters of the inference market. */
   public DeploymentPlan(
       Optional<Token> token,
       Address permit2,

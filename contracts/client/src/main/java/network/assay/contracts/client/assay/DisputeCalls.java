@@ -33,9 +33,9 @@ public final class DisputeCalls {
   }
 
   /**
-   * The data of a reported job that calls must pass, because the market stores only its hash.
+   * The data of a reported job that dispute calls must pass. The market stores only its hash.
    *
-   * @param price the most that a verdict replacing the latest one may pay
+   * @param price the most that the provider can be paid if a dispute changes the verdict
    */
   public record Shown(long jobId, JobCard card, JobOutcome outcome, BigInteger price) {
     public Shown(long jobId, JobCard card, JobOutcome outcome) {
@@ -124,7 +124,7 @@ public final class DisputeCalls {
     return reader.read(court, DisputeCourtAbi.bondsOf(jobId, price)).demandBond();
   }
 
-  /** Demands an entry. The provider loses the dispute unless it reveals the entry in time. */
+  /** Demands that the provider reveal a matrix entry in time, or else lose the dispute. */
   public TxIntent demand(String id, Shown shown, WorkCommit commit, Signature device, Entry entry) {
     return TxIntent.call(
         id,
@@ -134,7 +134,7 @@ public final class DisputeCalls {
             .data());
   }
 
-  /** Answers a demand. The contract recomputes the entry and decides immediately. */
+  /** Reveals a demanded matrix entry. The contract recomputes it and decides immediately. */
   public TxIntent answer(
       String id, Shown shown, int number, WorkCommit commit, EntryOpening opening) {
     return TxIntent.call(
@@ -143,7 +143,7 @@ public final class DisputeCalls {
         DisputeCourtAbi.answerOpening(shown.encoded(), number, commit, opening(opening)).data());
   }
 
-  /** Decides an unanswered demand against the provider. Anyone may call after answerUntil. */
+  /** Rules against a provider that ignored a demand. Anyone may call after answerUntil. */
   public TxIntent closeSilent(String id, Shown shown, int number) {
     return TxIntent.call(id, court, DisputeCourtAbi.closeSilent(shown.encoded(), number).data());
   }

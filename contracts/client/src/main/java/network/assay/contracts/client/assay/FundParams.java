@@ -34,7 +34,6 @@ public record FundParams(
   private static final long DAY_S = 86_400;
   private static final BigInteger TEN_DOLLARS = BigInteger.valueOf(10_000_000);
 
-  /** Returns the default parameters of a new network. */
   public static FundParams standard() {
     return new FundParams(
         6_000,

@@ -44,8 +44,8 @@ abstract sealed class JobCalls permits MarketCalls, RateCalls {
   }
 
   /**
-   * Returns the chain time, inclusive, until which a refunded job can still get the verdict FRAUD.
-   * Returns 0 if the job is not in that period, or the deployment has no such period.
+   * Returns the end of a refunded job's liability window: the last second of chain time at which
+   * the job can get the verdict FRAUD. Returns 0 if the job has no such window running.
    */
   public long liableUntil(long jobId) {
     return reader.readIfPresent(market, functions.liableUntil().apply(jobId)).orElse(0L);

@@ -68,7 +68,7 @@ public final class JobCardFold {
         liableUntil = held.liableUntil();
       }
       case AssayEvent.LockReleased _ -> liableUntil = 0;
-      default -> {} // Other events change neither the card nor the outcome.
+      default -> {} // Other events change neither the JobCard nor the outcome.
     }
   }
 
@@ -82,16 +82,14 @@ public final class JobCardFold {
   }
 
   /**
-   * Returns the most that a verdict replacing the latest one may pay. This is the job's price or,
-   * for a metered job, the sum that the latest verdict paid and refunded.
+   * Returns the most that the provider can be paid if a dispute changes the latest verdict. This is
+   * the job's price or, for a metered job, that verdict's payment plus its refund.
    */
   BigInteger decided() {
     return moved == null ? amount : moved;
   }
 
-  /**
-   * Whether the job was refunded before a final verdict, with the provider's stake still locked.
-   */
+  /** Whether the job was refunded while oracles could still report it as FRAUD. */
   public boolean refundedFirst() {
     return refundedFirst;
   }

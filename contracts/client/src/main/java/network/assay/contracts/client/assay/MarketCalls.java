@@ -41,10 +41,10 @@ public final class MarketCalls extends JobCalls {
   /**
    * The signatures that authorise an Order's payment, by payment method (docs/PROTOCOL.md §11).
    *
-   * @param validAfter an exclusive bound in Unix seconds, as is validBefore
+   * @param validAfter the payment is valid strictly between this and validBefore, in Unix seconds
    * @param signature signs the token's authorisation, or the Order when paying by credit or permit
    * @param permit the signature of the token's permit, only for EIP2612
-   * @param wallet a smart wallet's signature, used instead of {@code signature} if it is not ECDSA
+   * @param wallet a smart wallet's non-ECDSA signature, which replaces {@code signature}
    */
   public record Payment(
       long validAfter,
@@ -87,8 +87,8 @@ public final class MarketCalls extends JobCalls {
     }
 
     /**
-     * Parses the output of {@link #signatures}. The payment method ({@code lane}) is needed because
-     * two signatures can be either a permit and an Order's signature, or a smart wallet's
+     * Parses the output of {@link #signatures} for the payment method {@code lane}. For EIP-2612,
+     * the bytes are a permit's and an Order's signature. Otherwise they are one account's
      * signature.
      */
     public static Payment inLane(int lane, long validAfter, long validBefore, byte[] signatures) {
@@ -203,9 +203,9 @@ public final class MarketCalls extends JobCalls {
   }
 
   /**
-   * Assigns an offer to a funded attempt.
+   * Assigns an offer to a job that is already funded.
    *
-   * @param amount the amount with which the attempt was funded
+   * @param amount the amount that was paid into escrow for this attempt of the Order
    */
   public TxIntent join(
       String id,

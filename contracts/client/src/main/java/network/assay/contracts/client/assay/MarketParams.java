@@ -28,7 +28,7 @@ public record MarketParams(
     int attemptsMaxMax,
     BigInteger compensationCap,
     long liabilityWindowS) {
-  /** 25 blocks of 12 seconds, which leaves time for confirmations, work, a report and a retry. */
+  /** The shortest safe deadline: 25 blocks of 12 s, for confirmations, work, report and retry. */
   private static final long SAFE_WINDOW_S = 300;
 
   private static final long DEVELOPMENT_CHAIN_ID = 31_337;
@@ -69,14 +69,14 @@ public record MarketParams(
         defaultLiabilityWindowS(reportExtensionS));
   }
 
-  /** Returns the shortest deadline in seconds that an honest party can meet; 0 on a dev chain. */
+  /** Returns the shortest safe duration of a job phase in seconds, or 0 on a development chain. */
   public static long safeWindowS(long chainId) {
     return chainId == DEVELOPMENT_CHAIN_ID ? 0 : SAFE_WINDOW_S;
   }
 
   /**
-   * Returns how long a refunded job can get the verdict FRAUD by default: twice the report
-   * deadline's extension, and at least two minutes.
+   * Returns the default time in which a refunded job can still get the verdict FRAUD: twice {@code
+   * reportExtensionS}, and at least two minutes.
    */
   public static long defaultLiabilityWindowS(long reportExtensionS) {
     return Math.max(LIABILITY_WINDOW_MIN_S, 2 * reportExtensionS);

@@ -18,7 +18,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 
-/** Calls the ModelRegistry, which stores each registrar's definition of a model id. */
+/** Calls the ModelRegistry, in which any account (a registrar) can list models by id. */
 public final class ModelCalls {
   private static final int PROFILE_BYTES_MAX = 32;
 
@@ -111,7 +111,7 @@ public final class ModelCalls {
         .map(later -> entries(Stream.concat(earlier.stream(), later.stream()).toList()));
   }
 
-  /** One registrar's entries of a family, oldest first. Reads no logs. */
+  /** Returns all versions of a registrar's model family, oldest first, without reading logs. */
   public List<Entry> versions(Address registrar, Bytes32 family) {
     return LongStream.rangeClosed(
             1, reader.read(registry, ModelRegistryAbi.versionsOf(registrar, family)))

@@ -43,12 +43,12 @@ public final class MoneyCalls {
     return reader.read(at.token(), TestDollarAbi.allowance(owner, spender));
   }
 
-  /** Whether an EIP-3009 nonce was used or cancelled. True is not a proof of payment. */
+  /** Whether an EIP-3009 nonce was used or cancelled. It may thus be true without a payment. */
   public boolean authorizationUsed(Address authorizer, Bytes32 nonce) {
     return reader.read(at.token(), TestDollarAbi.authorizationState(authorizer, nonce));
   }
 
-  /** EIP-2612: the nonce of the owner's next permit. */
+  /** Returns the nonce that the owner's next EIP-2612 permit must have. */
   public BigInteger permitNonce(Address owner) {
     return reader.read(at.token(), TestDollarAbi.nonces(owner));
   }

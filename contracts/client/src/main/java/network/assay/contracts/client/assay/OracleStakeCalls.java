@@ -36,7 +36,6 @@ public final class OracleStakeCalls {
       BigInteger unbonding,
       long availableAt,
       boolean punished) {
-    /** Returns the stake that is not unbonding. */
     public BigInteger active() {
       return staked.subtract(unbonding);
     }
@@ -55,7 +54,7 @@ public final class OracleStakeCalls {
     }
   }
 
-  /** The domain in which a key signs its {@link OracleRegistration}. */
+  /** Returns the EIP-712 domain in which an oracle key signs its {@link OracleRegistration}. */
   public Eip712Domain domain() {
     return Eip712Domain.assay(chainId, contract);
   }

@@ -75,17 +75,17 @@ public final class PanelCalls {
       Panel panel) {}
 
   /**
-   * A challenge from the point of view of one oracle key.
+   * A challenge of a verdict, with the state of its appeal case as seen by one oracle.
    *
    * @param last the job's latest case
-   * @param member the key's index in the panel; -1 if it cannot vote or no panel is drawn yet
+   * @param member the oracle's index in the panel; -1 if it cannot vote or no panel is drawn yet
    */
   public record Appeal(VerdictChallenged challenge, Case last, int member) {
     private boolean isOpen() {
       return last.isOpen() && last.number() == challenge.number();
     }
 
-    /** Whether the case is open and the key is a voting member of its panel. */
+    /** Whether the appeal case is undecided and this oracle may vote on it. */
     public boolean isOurs() {
       return isOpen() && member >= 0;
     }
@@ -94,7 +94,7 @@ public final class PanelCalls {
       return member >= 0 && (last.voted() >> member & 1) != 0;
     }
 
-    /** Whether the case is open and may still need this key's vote. */
+    /** Whether the appeal case is undecided and may still need this oracle's vote. */
     public boolean isUndecided() {
       return isOpen() && !hasVoted() && (member >= 0 || last.panel() == Panel.AWAITED);
     }
@@ -176,8 +176,8 @@ public final class PanelCalls {
   }
 
   /**
-   * Reads a job's appeal logs backwards, until the end of a case or the job's first challenge. The
-   * job must have been challenged at least once.
+   * Returns a job's newest appeal logs. The search runs backwards until it finds the end of a case
+   * or the job's first challenge. The job must have been challenged at least once.
    */
   private List<ChainLog> caseLogs(long jobId) {
     LogFilter filter =
@@ -215,7 +215,7 @@ public final class PanelCalls {
     return new Appeal(challenge, last, isExcluded ? -1 : member);
   }
 
-  /** Challenges whose panel may still vote, oldest first. */
+  /** Returns all challenges of verdicts from the last voting window, oldest first. */
   public List<VerdictChallenged> recent() {
     long voteWindowS = voteWindowS();
     BlockHeader head = rpc.read("the head", RpcNode::head);
@@ -228,7 +228,7 @@ public final class PanelCalls {
         .toList();
   }
 
-  /** Returns the verdict with which a panel replaced the last one, or empty if none did. */
+  /** Returns the new verdict if the job's latest decided appeal overturned it, or else empty. */
   public Optional<VerdictCode> overturned(long jobId) {
     if (caseOf(jobId).number() == 0) {
       return Optional.empty();
@@ -283,7 +283,6 @@ public final class PanelCalls {
         TxIntent.call(id, court, DisputeCourtAbi.drawPanel(shown.encoded(), header).data()));
   }
 
-  /** Returns the EIP-712 domain in which panel members sign their votes. */
   public Eip712Domain domain() {
     return Eip712Domain.assay(at.chainId(), court);
   }
@@ -312,7 +311,7 @@ public final class PanelCalls {
     return TxIntent.call(id, court, DisputeCourtAbi.closeCase(shown.encoded()).data());
   }
 
-  /** Finds a challenge by one of these accounts that still needs {@link #settleBond}. */
+  /** Returns the number of a challenge by these accounts that still needs {@link #settleBond}. */
   public Optional<Long> unsettledBond(long jobId, Case ended, Set<Address> challengers) {
     for (long number = ended.number(); number > BONDS_SETTLED_AT_ONCE; number--) {
       if (reader

@@ -51,19 +51,19 @@ public final class RateCalls extends JobCalls {
         job.locked());
   }
 
-  /** Returns the job's record. Unlike {@link #shown}, this is not slower for older jobs. */
+  /** Returns the job's record. It avoids reading all of the job's events, unlike {@link #shown}. */
   public JobCard card(long jobId) {
     return shown.meteredCard(jobId);
   }
 
-  /** Returns the job's latest verdict. Unlike {@link #shown}, it skips the older events. */
+  /** Returns the job's latest verdict. It searches the logs back only as far as that verdict. */
   public Optional<JobOutcome> lastOutcome(long jobId) {
     return shown.lastOutcome(jobId);
   }
 
   /** Whether this is the job's latest verdict. Returns false if a dispute has overturned it. */
   public boolean isReportedAs(DisputeCalls.Shown verdict) {
-    // The market stores only the verdict's hash, and the view reverts if that differs.
+    // disputedJob reverts unless the verdict matches the hash that the market stores.
     return !reader.reverts(market, RateMarketAbi.disputedJob(verdict.encoded()));
   }
 

@@ -5,7 +5,7 @@ import java.math.BigInteger;
 /**
  * The RateMarket's parameters, fixed at deployment (see IRateBook.Params).
  *
- * @param closeValue token base units
+ * @param closeValue the amount that scales a job's close window with its funds, in token base units
  */
 public record RateParams(
     int feeBps,

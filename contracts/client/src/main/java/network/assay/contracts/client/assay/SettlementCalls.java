@@ -83,7 +83,6 @@ public final class SettlementCalls {
   /** The arguments of a settle transaction that a receipt needs. */
   public record Settled(Report report, byte[] verdicts, QuorumSignatures quorum) {}
 
-  /** Reads a settle transaction's input. */
   public static Settled parse(String input) {
     var settle = SettlementAbi.SettleCall.TYPE;
     String got = input.substring(0, Math.min(10, input.length()));

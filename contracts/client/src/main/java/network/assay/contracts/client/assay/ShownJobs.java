@@ -24,7 +24,7 @@ import network.assay.contracts.protocol.cache.BoundedMap;
  * tell the search at which block to begin.
  */
 final class ShownJobs {
-  /** The number of latest blocks searched first. That is cheaper than a search by timestamp. */
+  /** How many of the newest blocks are searched before the costlier search by timestamp. */
   private static final long RECENT_BLOCKS = 100;
 
   private static final int REMEMBERED_MAX = 1_024;
@@ -117,7 +117,8 @@ final class ShownJobs {
     MarketParams params = fixed().params();
     long from = BlockSearch.lastUpTo(rpc, job.deadline() - params.challengeWindowMaxS() - 1) + 1;
     long to = BlockSearch.lastUpTo(rpc, job.deadline() - params.challengeWindowS());
-    // If a dispute overturned the verdict, that happened one second after the stored deadline.
+    // Overturning a verdict sets the deadline to the previous second, so if no verdict matches the
+    // deadline, search up to one second after it.
     long last =
         newest(jobId, from, to, ShownJobs::isVerdict).stream()
             .filter(each ->

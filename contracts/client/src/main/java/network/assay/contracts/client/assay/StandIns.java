@@ -9,7 +9,7 @@ import network.assay.contracts.client.deploy.Bytecode;
  * real contracts' addresses. A deployment never creates them, so {@link Bytecode} omits them.
  */
 public final class StandIns {
-  /** The last opcodes of an empty constructor: the revert that rejects ETH, then INVALID. */
+  /** The bytes that end an empty constructor in init code. The runtime code follows them. */
   private static final String CONSTRUCTOR_END = "5f80fdfe";
 
   /** A mock of Permit2 that supports only transfers with witness data. */

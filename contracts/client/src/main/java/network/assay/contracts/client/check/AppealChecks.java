@@ -93,7 +93,10 @@ final class AppealChecks {
             + " must agree. Matrix work can be challenged all the same");
   }
 
-  /** Checks that members can pay gas to vote. The chain cannot show whether their nodes run. */
+  /**
+   * Checks that the appointed panel's members have enough ETH for the gas of a vote. The chain
+   * cannot show whether their nodes are running.
+   */
   private CheckResult withGas(String panel) {
     String found = panel + ". The members' nodes were not contacted";
     List<Address> unfunded =
@@ -108,13 +111,13 @@ final class AppealChecks {
                 .formatted(found, unfunded, Units.eth(VOTE_WEI)));
   }
 
-  /** Checks that random panel selection can happen well within half of the voting window. */
+  /** Checks that the wait for the random panel takes at most a quarter of the voting window. */
   private CheckResult time() {
     CourtParams court = contracts.panel().params();
     long delayBlocks = court.draw().delayBlocks();
     long drawS = court.voteWindowS() / 2;
     BlockHeader head = rpc.read("the head", RpcNode::head);
-    // The genesis block's timestamp is arbitrary, and often 0.
+    // Stop at block 1, because the genesis block's timestamp is arbitrary, and often 0.
     long back = Math.min(BLOCKS_LOOKED_AT, head.number() - 1);
     if (back <= 0) {
       return new CheckResult.Noted("time to draw a panel", "no blocks yet to measure");

@@ -52,7 +52,8 @@ final class CommitteeChecks {
         () -> {
           long epoch = contracts.committee().currentEpoch();
           Committee committee =
-              contracts.committee().committee(epoch); // Throws unless n is 3f+1, from 4 to 31.
+              // Throws unless the committee has 3f+1 members, from 4 to 31.
+              contracts.committee().committee(epoch);
           findings.equal(
               "committee's digest",
               contracts.committee().epochDigest(epoch).hex(),
@@ -176,7 +177,7 @@ final class CommitteeChecks {
             findings.add(lastReport(rpc, last, runUntil.size(), nowS));
           }
           CheckResult overdue = overdue(runUntil, nowS);
-          // A partial search can find an overdue job, but cannot show that there is none.
+          // After a partial search, report overdue jobs, but do not report that there are none.
           if (searched.isComplete() || !(overdue instanceof CheckResult.Accepted)) {
             findings.add(overdue);
           }

@@ -177,7 +177,6 @@ public final class DeploymentCheck {
                         each.codeHash().hex())));
   }
 
-  /** Checks that the contracts refer to each other by the addresses in the address book. */
   private void wiring() {
     wire("vault", at.vault(), TokenVaultAbi.token(), at.token());
     wire("vault", at.vault(), TokenVaultAbi.stake(), at.stake());

@@ -34,7 +34,7 @@ final class Findings {
     guarded(check, () -> results.add(question.get()));
   }
 
-  /** As {@link #ask}, for checks that add their own results. */
+  /** Runs checks that add their own results, and records an exception as {@link #ask} does. */
   void guarded(String check, Runnable checks) {
     try {
       checks.run();

@@ -63,7 +63,7 @@ public final class LivenessCheck {
   }
 
   private long deployedS() {
-    // The genesis block's timestamp is arbitrary, and often 0.
+    // Skip block 0, because the genesis block's timestamp is arbitrary, and often 0.
     return rpc.header(Math.max(1, at.deployBlock())).timestampS();
   }
 

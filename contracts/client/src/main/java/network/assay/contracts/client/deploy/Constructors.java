@@ -60,7 +60,7 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
   static final Structs.AnswerDeliveryTerms ANSWER_TERMS =
       new Structs.AnswerDeliveryTerms(10_000L, 10L, 100_000L, 30_000L, 600L);
 
-  /** Records and returns an argument that is the address of another contract or account. */
+  /** Looks up the address for the named constructor argument, records it and returns it. */
   private Address link(String argument) {
     return a.add(argument, address(argument));
   }
@@ -97,7 +97,7 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
     return contracts.stream().map(steps::at).toList();
   }
 
-  /** Encodes the minter, without a getter to check, because the minter may change later. */
+  /** Encodes TeamDollar's minter. No getter is recorded for checks, as the minter can change. */
   String teamDollar() {
     return TeamDollarAbi.constructor(a.withoutViews().add("minter", plan.minter().orElseThrow()));
   }
@@ -115,7 +115,10 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
         committeeWiring());
   }
 
-  /** Returns the committee's links. RateMarket needs no rotation notices: it reads the epoch. */
+  /**
+   * Returns the addresses that OracleCommittee's constructor takes. Only the JobMarket is notified
+   * of committee rotations, because the RateMarket reads the current epoch itself.
+   */
   private Structs.OracleCommitteeWiring committeeWiring() {
     return new Structs.OracleCommitteeWiring(
         link("settlement"),

@@ -34,7 +34,6 @@ public final class CreationAddresses {
         Keccak.hash(Hex.decode(factoryInitCode(), INIT_CODE_BYTES_MAX)));
   }
 
-  /** Returns the calldata for {@link #DETERMINISTIC_PROXY} that creates the factory. */
   static String factoryCalldata() {
     return Hex.encode(
         Bytes.start()

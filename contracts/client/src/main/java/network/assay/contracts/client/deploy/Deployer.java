@@ -49,7 +49,7 @@ import network.assay.contracts.protocol.Keccak;
 public final class Deployer {
   private static final long STEP_TIMEOUT_S = 180;
 
-  /** Revert reasons that can mean too little gas. The factory reports that as CreationFailed. */
+  /** Revert reasons that can mean out of gas, which ContractFactory reports as CreationFailed. */
   private static final Set<String> OUT_OF_GAS = Set.of("GasAboveCap", "CreationFailed");
 
   /**
@@ -90,7 +90,7 @@ public final class Deployer {
     return steps.book(rpc.chainId(), block, create(steps, _ -> true));
   }
 
-  /** Returns a block that precedes all of the contracts, even those from an earlier run. */
+  /** Returns the number of a block at which none of the plan's contracts existed yet. */
   private long blockBefore(DeploymentSteps steps) {
     long block = rpc.read("the head", node -> node.headNumber());
     CreationBlocks created = new CreationBlocks(rpc);
@@ -108,7 +108,10 @@ public final class Deployer {
     return block;
   }
 
-  /** Deploys those chosen contracts that do not exist yet, and describes all chosen ones. */
+  /**
+   * Deploys the chosen contracts that are missing, and returns address book entries for all chosen
+   * contracts, including those that already existed.
+   */
   Map<String, Deployment.Contract> create(DeploymentSteps steps, Predicate<DeploymentStep> chosen) {
     makeFactory();
     List<DeploymentStep> list = steps.list().stream().filter(chosen).toList();
@@ -154,7 +157,7 @@ public final class Deployer {
     return true;
   }
 
-  /** The transaction that created each contract. Empty if the endpoints cannot search that far. */
+  /** Returns each contract's creation transaction hash, or none if the log search is too costly. */
   public static Map<Address, String> creations(RpcEndpoints rpc, Deployment at) {
     var deployed = ContractFactoryAbi.ContractDeployed.TYPE;
     Map<Address, String> hashes = new HashMap<>();
@@ -168,7 +171,6 @@ public final class Deployer {
     return hashes;
   }
 
-  /** Sends a call and waits until it is mined. */
   void send(String what, TxIntent call) {
     progress.accept("Sent " + what + " in " + await(what, sender.submit(call)).transactionHash());
   }
@@ -268,11 +270,11 @@ public final class Deployer {
     }
   }
 
-  /** Waits for a step. All earlier steps exist when this is called. */
+  /** Waits until the step's contract is deployed. Call it only after all earlier steps finished. */
   private void finish(DeploymentStep step, DeploymentSteps steps, Future<TxOutcome> first) {
     TxOutcome outcome = outcome(step.name(), first);
     if (outcome instanceof TxOutcome.Refused) {
-      // Retries, as the constructor may call an earlier contract that did not exist yet.
+      // Retry: the constructor may have called an earlier contract before that one was mined.
       outcome = outcome(step.name(), submit(intent(step, steps)));
     }
     if (outcome instanceof TxOutcome.Refused refused

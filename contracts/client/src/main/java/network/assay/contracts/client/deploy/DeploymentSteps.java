@@ -26,7 +26,7 @@ import network.assay.contracts.protocol.Keccak;
 public final class DeploymentSteps {
   public static final Address DETERMINISTIC_PROXY = CreationAddresses.DETERMINISTIC_PROXY;
 
-  /** The proxy's runtime code, for the genesis block of a private chain. */
+  /** The deterministic deployment proxy's runtime code, for a private chain's genesis block. */
   public static final String DETERMINISTIC_PROXY_CODE =
       "0x7fffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffe03601600081602082378035828234f58015156039578182"
           + "fd5b8082525050506014600cf3";
@@ -71,7 +71,6 @@ public final class DeploymentSteps {
     return new DeploymentSteps(deployer, plan, Optional.of(old), scope.created(old));
   }
 
-  /** The contracts in the order in which they are created. */
   public List<DeploymentStep> list() {
     return List.copyOf(steps);
   }
@@ -86,7 +85,6 @@ public final class DeploymentSteps {
     return CreationAddresses.factory();
   }
 
-  /** Returns the calldata for {@link #DETERMINISTIC_PROXY} that creates the factory. */
   public static String factoryCalldata() {
     return CreationAddresses.factoryCalldata();
   }
@@ -95,7 +93,7 @@ public final class DeploymentSteps {
     return Keccak.hashUtf8(fingerprint.hex() + "|" + name);
   }
 
-  /** Returns a contract's address, unless another contract's constructor creates it. */
+  /** Returns a contract's address. Do not use it for contracts that a constructor creates. */
   Address at(String name) {
     return isKept(name)
         ? upgraded.orElseThrow().place(name)

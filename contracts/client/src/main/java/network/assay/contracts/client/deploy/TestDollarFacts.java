@@ -1,6 +1,6 @@
 package network.assay.contracts.client.deploy;
 
-/** The test token's EIP-712 name and version, as its contract has them. */
+/** The name and version in the test token's EIP-712 domain. They must match its contract. */
 final class TestDollarFacts {
   static final String NAME = "Assay Test Dollar (worthless)";
   static final String VERSION = "1";

@@ -26,7 +26,7 @@ final class BlockRanges {
   /** The target limit on logs per response: about 12 MB of JSON, well below the size limit. */
   private static final int LOGS_WANTED_MAX = 20_000;
 
-  /** The limit on log queries per range. One reorganisation check covers all of them. */
+  /** The most log queries per range. The check for a reorganisation runs once per range. */
   private static final int REQUESTS_MAX = 40;
 
   private static final int NARROW_BLOCKS = 500;

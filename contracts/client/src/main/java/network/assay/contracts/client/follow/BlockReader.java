@@ -50,12 +50,15 @@ final class BlockReader {
     return head == tip.number() ? new LookAhead.Idle(head) : next(node, head, tip);
   }
 
-  /** Reads a head that directly follows the last delivered block, with at most one request. */
+  /** Reads a head block whose parent is the last delivered block, with at most one request. */
   LookAhead child(RpcNode node, BlockHeader head) {
     return new LookAhead.Next(head.number(), List.of(near.read(node, head)));
   }
 
-  /** Reads several new blocks at once on a fast chain, returning the head and those with logs. */
+  /**
+   * Reads the logs of all blocks after {@code tip} up to {@code head} at once, for fast chains. The
+   * result has the head and the blocks with logs. It is empty if this shortcut cannot be used.
+   */
   Optional<LookAhead> step(RpcNode node, BlockRef tip, BlockHeader head) {
     return logs.ofStep(node, tip, head, config.addressTexts())
         .map(found -> new LookAhead.Next(head.number(), ranges.blocks(node, found, head)));
@@ -76,7 +79,8 @@ final class BlockReader {
         return hashAt(node, ref.number()).equals(Optional.of(ref.hash()));
       }
     }
-    return true; // The head is below the whole window, so the node is still syncing.
+    // The node's head is older than every stored block, so assume that it is still syncing.
+    return true;
   }
 
   private LookAhead reorganised(RpcNode node, List<BlockRef> window, long head) {

@@ -38,7 +38,7 @@ public final class ChainFollower implements AutoCloseable {
 
   private static final long LAG_BLOCKS_UP_MAX = 8;
 
-  /** The least time for which block hashes are kept, so that fast chains keep more blocks. */
+  /** Block hashes are kept for at least this long, even if that exceeds windowBlocks. */
   private static final Duration WINDOW_MIN = Duration.ofSeconds(256);
 
   /** How long {@link #wake} waits for new blocks to be delivered before it returns anyway. */
@@ -55,7 +55,7 @@ public final class ChainFollower implements AutoCloseable {
   private @Nullable Examined examined;
   private volatile boolean closed;
 
-  /** {@link #wake} waits on this latch. Idle polling closes it, and a normal poll opens it. */
+  /** Blocks {@link #wake} during slow idle polling. The next normal poll releases it. */
   private volatile CountDownLatch awake = new CountDownLatch(0);
 
   private volatile BlockPace pace = BlockPace.UNKNOWN;
@@ -63,11 +63,14 @@ public final class ChainFollower implements AutoCloseable {
   private volatile @Nullable Thread comparing;
   private volatile Progress progress = new Progress(-1, -1, 0, false, "nothing read yet");
 
-  /** The last successful poll's delivered height, head and nanoTime, and any error since. */
+  /**
+   * The polling state: the delivered height, the chain's head and the time at the last successful
+   * poll, and the message of any error since then.
+   */
   private record Progress(
       long height, long head, long atNanos, boolean looked, @Nullable String trouble) {}
 
-  /** A cached poll result that found no new blocks for this head and last delivered block. */
+  /** A cached poll without new blocks, keyed by the hashes of the head and last delivered block. */
   private record Examined(String head, String tip, LookAhead result) {}
 
   public ChainFollower(
@@ -200,7 +203,7 @@ public final class ChainFollower implements AutoCloseable {
     return step.orElseGet(() -> reader.look(node, window));
   }
 
-  /** Reads the next block, or does a full search if the node lags or the block was replaced. */
+  /** Reads only the head block, and falls back to the general search after an error response. */
   private LookAhead child(RpcNode node, BlockHeader head) {
     try {
       return reader.child(node, head);

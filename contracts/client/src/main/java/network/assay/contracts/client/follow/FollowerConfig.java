@@ -29,7 +29,7 @@ public record FollowerConfig(
     String remedy) {
   private static final int ADDRESSES_MAX = 64;
 
-  /** The default advice. It warns against deleting the store's signatures and payments. */
+  /** The default {@code remedy}. It tells the operator to delete only data derived from blocks. */
   private static final String REMEDY =
       "Look at the endpoints first. If the chain is right, forget the followed blocks and what was"
           + " made of them, and nothing else of the store: the rest of it cannot be had again";
@@ -90,7 +90,6 @@ public record FollowerConfig(
         sentence);
   }
 
-  /** Returns the addresses as sorted, lower-case hex strings for RPC requests. */
   Set<String> addressTexts() {
     Set<String> texts = new TreeSet<>();
     addresses.forEach(a -> texts.add(a.hex()));

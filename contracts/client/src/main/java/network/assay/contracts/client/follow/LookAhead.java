@@ -4,7 +4,7 @@ import java.util.List;
 
 /** The result of polling an endpoint for new blocks. */
 sealed interface LookAhead {
-  /** The height that the endpoint reported. */
+  /** Returns the number of the endpoint's latest block. */
   long head();
 
   record Idle(long head) implements LookAhead {}

@@ -35,7 +35,7 @@ final class NearBlocks {
     @Nullable String parent = tip == null ? null : tip.hash();
     for (Optional<BlockHeader> found : node.headers(numbers)) {
       if (found.isEmpty()) {
-        break; // A reorganisation has shortened the chain.
+        break; // The block is missing: a reorganisation shortened the chain.
       }
       BlockHeader header = found.get();
       if (parent != null && !header.parentHash().equals(parent)) {

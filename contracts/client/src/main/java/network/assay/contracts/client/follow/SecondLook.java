@@ -34,7 +34,7 @@ final class SecondLook {
   /** The limit on blocks with logs that await comparison. The oldest are dropped beyond it. */
   private static final int WAITING_MAX = 50_000;
 
-  /** A digest of the logs in a block range, which is short enough for an error message. */
+  /** A short summary of the logs in a block range, for comparisons and error messages. */
   private record Events(int blocks, Bytes32 digest) {
     static Events of(SortedMap<Long, Bytes32> byBlock) {
       return new Events(byBlock.size(), Keccak.hashUtf8(byBlock.toString()));
@@ -94,7 +94,6 @@ final class SecondLook {
     return trouble;
   }
 
-  /** Runs until it is interrupted. */
   void run() {
     try {
       while (true) {

@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
  * the expected and actual values, to which RpcNode adds the endpoint's name.
  */
 final class Answers {
-  /** The limit on a data field. At 8 gas per byte, no supported block can hold a larger log. */
+  /** The size limit of a data field. A larger log would cost more gas than a block allows. */
   private static final int DATA_BYTES_MAX = 16 << 20;
 
   private static final int TOPICS_MAX = 4;

@@ -84,7 +84,10 @@ public record RpcConfig(
         32 << 20);
   }
 
-  /** Whether the URL ends in {@code #trusted}, which allows using it alone if others are down. */
+  /**
+   * Whether the URL ends in {@code #trusted}. Such an endpoint needs no cross-check while all other
+   * endpoints are down or far behind.
+   */
   public static boolean isTrusted(URI url) {
     return "trusted".equals(url.getFragment());
   }

@@ -168,7 +168,6 @@ public final class RpcEndpoints implements AutoCloseable {
     return read("code at " + account, node -> node.code(account.hex())).length() > 2;
   }
 
-  /** Returns the shared source of the chain's latest block. */
   public HeadSource heads() {
     return heads;
   }
@@ -178,7 +177,6 @@ public final class RpcEndpoints implements AutoCloseable {
     return new LogReader(this, size() > 1);
   }
 
-  /** Returns the shared cache of the latest blocks' logs. */
   public RecentLogs recentLogs() {
     return recentLogs;
   }
@@ -204,7 +202,7 @@ public final class RpcEndpoints implements AutoCloseable {
     return endpoints.stream().anyMatch(each -> each.node().socket().isPresent());
   }
 
-  /** The nodes that serve the right chain and have not just failed. */
+  /** Returns the nodes that serve the right chain and have not failed recently. */
   List<RpcNode> usableNodes() {
     return endpoints.stream().filter(Endpoint::isUsable).map(Endpoint::node).toList();
   }

@@ -53,7 +53,7 @@ public final class MemoryFill {
     return bytes(width) / CHUNK_BYTES;
   }
 
-  /** Derives the key that starts the hash input of every label. */
+  /** Derives the key from the seed. Every label is a hash of data that begins with this key. */
   public static Bytes32 key(Bytes32 seed) {
     return Bytes32.of(sha256(Bytes.start().raw(TAG).raw(seed).toArray()));
   }

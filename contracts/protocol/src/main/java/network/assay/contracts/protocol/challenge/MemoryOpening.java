@@ -26,7 +26,7 @@ public final class MemoryOpening {
    *
    * @param labels 64 concatenated labels
    */
-  @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+  @SuppressWarnings("ArrayRecordComponent") // The array field is safe: equals is never called.
   public record Chunk(byte[] labels, List<Bytes32> path) {
     public Chunk {
       path = List.copyOf(path);

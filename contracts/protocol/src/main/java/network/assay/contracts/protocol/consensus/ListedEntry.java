@@ -9,7 +9,7 @@ import network.assay.contracts.protocol.Bytes;
 public sealed interface ListedEntry permits ObservationCommit, Observation {
   long jobId();
 
-  /** Returns the observation attempt, from 1. Oracles observe a job again until enough agree. */
+  /** Returns the attempt number, from 1. Oracles verify a job again until enough of them agree. */
   long attempt();
 
   /**

@@ -12,7 +12,9 @@ import network.assay.contracts.protocol.PackedVerdict;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Report;
 
-/** The verdicts that one run of consensus decides. They fully determine a Report. */
+/**
+ * The verdicts on which one run of consensus agrees. Each oracle derives the same Report from them.
+ */
 public record Outcome(long epoch, long seq, long observedAt, long validUntil, List<Entry> entries) {
   public static final int BYTES_MAX =
       8 + 8 + 5 + 5 + 2 + PackedVerdict.COUNT_MAX * (PackedVerdict.SIZE + 32);

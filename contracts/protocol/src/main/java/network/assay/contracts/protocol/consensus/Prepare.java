@@ -4,7 +4,10 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.StructType;
 import network.assay.contracts.protocol.TypedStruct;
 
-/** An oracle's vote in the first phase of consensus. 2f+1 matching votes lock the outcome. */
+/**
+ * An oracle's vote in the first phase of consensus. After 2f+1 matching votes, an oracle locks the
+ * outcome and carries it into later rounds.
+ */
 public record Prepare(long epoch, long seq, long round, Bytes32 outcomeHash)
     implements TypedStruct {
   public static final StructType TYPE =

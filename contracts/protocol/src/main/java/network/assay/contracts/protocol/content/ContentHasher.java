@@ -93,7 +93,6 @@ public final class ContentHasher extends OutputStream {
     return length;
   }
 
-  /** The root of everything written so far. */
   public Bytes32 root() {
     Iterator<Bytes32> rest = subtrees.iterator();
     Bytes32 tree =

@@ -26,7 +26,6 @@ public record UploadGrant(Address coordinator, Bytes32 root, long bytes, long va
     }
   }
 
-  /** Returns the text that the wallet displays and signs. */
   public String text() {
     return "Assay: coordinator %s may keep %d bytes with content root %s for me; sent until %d"
         .formatted(coordinator, bytes, root, validUntilS);

@@ -7,11 +7,11 @@ import network.assay.contracts.protocol.ProtocolException;
 
 /**
  * A device's response to one oracle's random sample, encoded as {@code drawSeed 32 ‖ opening}. It
- * is the content of an Opening message if the workload answers each oracle separately.
+ * is used for workloads in which each oracle gets its own {@code Opening} message.
  *
  * @param opening the sampled values that the seed selected, in the workload's format
  */
-@SuppressWarnings("ArrayRecordComponent") // The array can be a megabyte, and is read only once.
+@SuppressWarnings("ArrayRecordComponent") // A copy would be wasteful: up to 1 MB, read once.
 public record DrawnAnswer(Bytes32 drawSeed, byte[] opening) {
 
   public byte[] toBytes() {

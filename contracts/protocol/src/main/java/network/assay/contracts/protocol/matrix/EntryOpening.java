@@ -29,7 +29,7 @@ public record EntryOpening(
   }
 
   /** A packed row of operands and its Merkle proof against operandRoot. */
-  @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+  @SuppressWarnings("ArrayRecordComponent") // The array field is safe: equals is never called.
   public record Rows(byte[] packed, List<Bytes32> path) {
     private static final Rows GENERATED = new Rows(new byte[0], List.of());
 

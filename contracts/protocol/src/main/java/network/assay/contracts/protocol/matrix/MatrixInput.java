@@ -20,10 +20,10 @@ import network.assay.contracts.protocol.work.OperandGenerator.Matrix;
  * of A, then those of Bᵀ.
  */
 public final class MatrixInput {
-  /** The byte length of a seeded input. It differs from every n², the length of operands. */
+  /** The size of a seeded input. An input with operands has n² bytes, so it never has this size. */
   public static final int SEEDED_BYTES = 40;
 
-  /** The largest n of a job. Only GPU challenges use larger matrices. */
+  /** The largest matrix size n in a job. Only GPU challenges use larger matrices. */
   public static final int SIZE_MAX = 8_192;
 
   public static final int ROUNDS_MAX = 1_024;
@@ -101,7 +101,6 @@ public final class MatrixInput {
     return rounds;
   }
 
-  /** Whether the consumer supplied the operands instead of a seed. */
   public boolean isGiven() {
     return content.length != SEEDED_BYTES;
   }

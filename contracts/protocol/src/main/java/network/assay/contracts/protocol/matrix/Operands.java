@@ -9,7 +9,6 @@ import network.assay.contracts.protocol.work.OperandGenerator.Matrix;
 /** The operands of one round of C = A·B, by packed rows (see {@link OperandGenerator}). */
 public interface Operands {
 
-  /** Returns the number of rows and columns of each matrix. */
   int n();
 
   /**

@@ -20,7 +20,7 @@ public final class EmbeddingLeaves {
   private EmbeddingLeaves() {}
 
   /** The model's output vector for one token of a passage (a unit). */
-  // The values are compared one by one, never with equals.
+  // The array field is safe: the values are compared one by one, never with equals.
   @SuppressWarnings("ArrayRecordComponent")
   public record Row(long unit, long token, float[] values) {}
 

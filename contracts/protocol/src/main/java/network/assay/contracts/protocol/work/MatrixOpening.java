@@ -121,7 +121,6 @@ public final class MatrixOpening {
     }
   }
 
-  /** Checks that no bytes follow the last row. */
   public static void readEnd(DataInputStream in) throws IOException {
     if (in.read() >= 0) {
       throw new ProtocolException("TRAILING_BYTES", "none", "more after the last row");

@@ -48,7 +48,6 @@ public final class Passages {
   public enum Reason {
     INPUT_TOO_LONG,
     NOT_UTF8,
-    /** The input contains only white space. */
     NO_PASSAGE,
     TOO_MANY_PASSAGES
   }
@@ -116,7 +115,7 @@ public final class Passages {
     return List.copyOf(passages);
   }
 
-  /** Joins a text into one paragraph of at most {@code codePointsMax} code points. */
+  /** Joins a text's paragraphs with spaces, and truncates it to {@code codePointsMax}. */
   public static String asOne(String text, int codePointsMax) {
     String joined = String.join(" ", paragraphs(text));
     int count = Math.min(codePointsMax, joined.codePointCount(0, joined.length()));
@@ -158,7 +157,8 @@ public final class Passages {
   private static void appendWords(String line, StringBuilder paragraph) {
     boolean between = true;
     for (int i = 0; i < line.length(); i++) {
-      char c = line.charAt(i); // All white space characters are single UTF-16 units.
+      // Testing one char is enough, because no white space character is a surrogate pair.
+      char c = line.charAt(i);
       if (isWhiteSpace(c)) {
         between = true;
         continue;
