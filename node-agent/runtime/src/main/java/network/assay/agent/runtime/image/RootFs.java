@@ -41,7 +41,7 @@ public final class RootFs {
   private final Path root;
   private final int owner;
 
-  /** The paths written by the current layer. Its deletion markers (whiteouts) spare them. */
+  /** The paths written by the current layer. That layer's whiteouts do not delete these paths. */
   private final Set<Path> ofLayer = new HashSet<>();
 
   /** The folders' modification times. They are set last, because adding a file changes them. */
@@ -192,7 +192,7 @@ public final class RootFs {
     }
   }
 
-  /** Sets the file's time from the image. With another time, Python would recompile modules. */
+  /** Restores a file's modification time, because Python recompiles modules whose time differs. */
   private static void time(Path place, TarArchiveEntry entry) throws IOException {
     Files.getFileAttributeView(place, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
         .setTimes(entry.getLastModifiedTime(), null, null);
@@ -298,7 +298,7 @@ public final class RootFs {
   private static Optional<Path> place(Path root, String inside) throws IOException {
     try {
       RootFs fs = new RootFs(root.toRealPath(), 0);
-      // Append a dummy component, so that a link in the last real one is followed too.
+      // within() does not follow a link in the last component, so append a dummy component.
       return Optional.of(above(fs.within(inside + "/.assay-none")));
     } catch (ImageRefusedException e) {
       return Optional.empty();

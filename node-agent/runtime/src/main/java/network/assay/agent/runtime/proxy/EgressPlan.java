@@ -49,7 +49,7 @@ public record EgressPlan(List<Place> places) {
             .collect(Collectors.joining());
   }
 
-  /** Returns the proxy variables in upper and lower case, because programs differ. */
+  /** Returns the proxy environment variables in upper and lower case, as programs read either. */
   public static Map<String, String> environment() {
     return Map.of(
         "HTTP_PROXY", PROXY,

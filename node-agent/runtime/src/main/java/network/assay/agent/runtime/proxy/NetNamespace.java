@@ -22,7 +22,7 @@ import java.util.concurrent.FutureTask;
  * namespace in which it was created, so a dedicated thread enters the namespace, creates the socket
  * and switches back.
  */
-@SuppressWarnings("restricted") // the only native calls of this package
+@SuppressWarnings("restricted") // setns(2) needs a native call
 final class NetNamespace implements AutoCloseable {
   private static final int CLONE_NEWNET = 0x4000_0000;
   private static final int O_RDONLY_CLOEXEC = 0x80000;

@@ -72,7 +72,7 @@ final class Relay implements AutoCloseable {
     try {
       service.serve(client);
     } catch (IOException | EgressFilter.RefusedException e) {
-      // The client sees its connection close. EgressFilter records the refused destinations.
+      // Just close the client's connection. EgressFilter records refused destinations.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
@@ -127,7 +127,8 @@ final class Relay implements AutoCloseable {
   /** Closes all connections and listeners, and waits until the ports are free. */
   @Override
   public void close() {
-    // A second pass closes connections accepted meanwhile. Later ones end with the container.
+    // Close the connections twice, to catch those accepted during the first pass. Any later
+    // connection ends with the container.
     for (int look = 0; look < 2; look++) {
       open.forEach(this::drop);
     }

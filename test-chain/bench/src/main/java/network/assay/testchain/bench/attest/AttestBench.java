@@ -57,7 +57,7 @@ final class AttestBench {
         });
   }
 
-  /** Records the time of a quote's signature checks alone, as a lower bound. */
+  /** Records the time of a quote's signature checks, a lower bound for verifying the quote. */
   private void floor(MeasuredOperation operation, JmhRun.Times times) {
     double floorNs = times.floorNs();
     figures.put(operation.name() + "_signatures", (long) operation.signatures());
@@ -66,7 +66,10 @@ final class AttestBench {
     figures.put(operation.name() + "_of_floor_percent", percent);
   }
 
-  /** Records the JavaScript verifier's time for a quote, and the goal of beating it uncached. */
+  /**
+   * Records a JavaScript verifier's time for a quote, and adds the goal that our verifier is faster
+   * with empty caches.
+   */
   private void beside(String quote, double peerNs, Map<String, Double> ours) {
     figures.put("peer_" + quote + "_ns", Math.round(peerNs));
     String[] parts = quote.split("_", -1);

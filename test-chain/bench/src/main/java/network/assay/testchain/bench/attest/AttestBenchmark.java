@@ -43,7 +43,7 @@ public class AttestBenchmark {
   @Param("")
   public String from = "";
 
-  @SuppressWarnings("NullAway.Init") // JMH calls the setup first
+  @SuppressWarnings("NullAway.Init") // JMH initializes this field in the setup method
   private MeasuredOperation measured;
 
   /** The accumulated CPU times, and the number of operations that they cover. */

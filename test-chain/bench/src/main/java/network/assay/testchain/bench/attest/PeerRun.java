@@ -36,7 +36,7 @@ final class PeerRun {
     this.evidence = evidence;
   }
 
-  /** The JavaScript verifier's mean nanoseconds per verification by quote, and report notes. */
+  /** The JavaScript verifier's mean time in ns for each quote, and notes for the report. */
   record Measured(Map<String, Double> ns, Map<String, String> notes) {}
 
   Measured run(int msEach) {

@@ -110,7 +110,7 @@ final class RefusalTimes {
         .accepted();
   }
 
-  /** Times the rejection of corrupted collateral, both during a quote's check and on import. */
+  /** Times how fast corrupted vendor collateral is rejected, in a quote's check and on import. */
   private void collateral(Map<String, Times> all) {
     RealEvidence.Scenario s = evidence.scenario("quote_v4_tdx");
     byte[] quote = evidence.bytes(s.quote());

@@ -41,7 +41,7 @@ final class SlowUploads implements AutoCloseable {
         Thread.sleep(Math.max(1, Duration.between(Instant.now(), next).toMillis()));
       }
     } catch (InterruptedException _) {
-      // The run is over.
+      // The benchmark has ended.
     }
   }
 

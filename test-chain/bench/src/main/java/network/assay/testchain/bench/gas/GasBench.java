@@ -59,8 +59,8 @@ final class GasBench {
   private static final int BATCH = 100;
 
   /**
-   * The waits, in seconds, after which a job's pay can be claimed. Using them in turn makes the pay
-   * alternate between two of the contract's storage slots for pending pay (buckets).
+   * The waits before a job's pay is claimed, in seconds. The benchmark alternates between them, so
+   * that payments alternate between two of the contract's storage slots for pending pay.
    */
   private static final int[] BUCKETS_PASSED_S = {12, 17};
 
@@ -122,7 +122,7 @@ final class GasBench {
     return new DeploymentPlan(
         Optional.empty(),
         governor,
-        Address.ZERO, // selects the insurance pool, which is notified of every fault
+        Address.ZERO, // zero means the insurance pool, which is notified of every fault
         key("treasury").address(),
         IntStream.range(0, oracles).mapToObj(i -> key("oracle " + i).address()).toList(),
         IntStream.range(0, oracles).mapToObj(i -> Keccak.hashUtf8("pin " + i)).toList(),
@@ -236,7 +236,7 @@ final class GasBench {
     return used + chain.send(account, contracts.money().withdraw(jobs.id(), account, pay));
   }
 
-  /** Measures settlement for distinct providers, whose first two payments create new storage. */
+  /** Measures the gas of settling a batch of jobs that each have a different provider. */
   private void distinct() {
     List<Rig> providers = new ArrayList<>();
     for (int i = 0; i < BATCH; i++) {
@@ -300,7 +300,7 @@ final class GasBench {
     gas.put("timeout_refund", chain.send(provider.account(), expire));
   }
 
-  /** Measures a slash. The first one creates the storage for the burned and insured totals. */
+  /** Measures a slash. The first slash also creates storage for the burned and insured totals. */
   private void slash(Rig provider, Offer offer, Secp256k1.PrivateKey consumer, String which) {
     List<Running> fraud = new ArrayList<>();
     var _ = jobs.accept(provider, offer, consumer, fraud);

@@ -41,7 +41,7 @@ import tools.jackson.databind.json.JsonMapper;
 public final class GasChain {
   private static final JsonMapper JSON = JsonMapper.shared();
 
-  /** A fixed chain time in Unix seconds, later than any real start of the chain. */
+  /** The time at which the clock is stopped, in Unix seconds. It must be in the future. */
   private static final long CLOCK_S = 2_000_000_000L;
 
   private final URI rpc;
@@ -197,7 +197,6 @@ public final class GasChain {
     return word.isMissingNode() || word.asString().matches("0x0*");
   }
 
-  /** Returns the timestamp of the newest block, in Unix seconds. */
   public long now() {
     return stoppedAtS == 0
         ? number(ask("eth_getBlockByNumber", "latest", false).get("timestamp"))

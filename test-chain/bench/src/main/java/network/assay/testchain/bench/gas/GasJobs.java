@@ -69,7 +69,6 @@ final class GasJobs {
     }
   }
 
-  /** Derives a key from a public name, so the key is not secret. */
   static Secp256k1.PrivateKey key(String name) {
     return Secp256k1.PrivateKey.of(Keccak.hashUtf8("gas bench " + name).toArray());
   }
@@ -203,7 +202,10 @@ final class GasJobs {
     return sendOpen(provider, offer, consumer, order(consumer, oneAttempt ? 1 : 2));
   }
 
-  /** Opens a job. The consumer gets twice the price, as emptying a balance would refund gas. */
+  /**
+   * Opens a job and returns the gas used. The consumer is funded with twice the price, because
+   * emptying a balance earns a gas refund that would distort the figure.
+   */
   long sendOpen(Rig provider, Offer offer, Secp256k1.PrivateKey consumer, Order order) {
     chain.send(
         provider.account(),

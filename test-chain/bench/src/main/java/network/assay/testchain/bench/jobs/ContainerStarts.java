@@ -36,7 +36,7 @@ final class ContainerStarts {
   private static final String NAME = "boxes";
   private static final int WARMING = 3;
 
-  /** Long enough to stage an image or an input of several gigabytes. */
+  /** The timeout for a job's result. It allows for an image or input of several gigabytes. */
   private static final Duration RESULT_TIMEOUT = Duration.ofMinutes(10);
 
   private ContainerStarts() {}
@@ -49,7 +49,6 @@ final class ContainerStarts {
    */
   record Measured(List<Long> accepted, List<Long> begun) {}
 
-  /** A measurement that receives a consumer client and the digest of the provider's image. */
   @FunctionalInterface
   interface Measurement<T> {
     T run(ConsumerClient consumer, String image) throws IOException;

@@ -47,8 +47,9 @@ final class LostNodes implements AutoCloseable {
   LostNodes(Path folder, Progress progress) {
     List<ProviderSetup> providers =
         List.of(
-            // Each class has a provider that fails, and a second provider that takes over. A retry
-            // within one order must not cost more, so the first two fallbacks are cheaper.
+            // Each of the three cases has a provider that fails, and a fallback provider. A retry
+            // within one order must not cost more, so the fallback is cheaper in the first two
+            // cases.
             new ProviderSetup("silent", HANGING, DEAR, 16, Dishonesty.neverAnswers()),
             ProviderSetup.honest("other", HANGING, CHEAP, 4),
             new ProviderSetup("mute", MUTE, DEAR, 16, Dishonesty.neverAnswers()),
@@ -64,7 +65,7 @@ final class LostNodes implements AutoCloseable {
     List<Long> times = new ArrayList<>();
     JobRequest request = LiveJobs.request(HANGING, SHORT);
     for (int i = 0; i < jobs; i++) {
-      devnet.stopAgent("other"); // so the silent provider is quoted and asked first
+      devnet.stopAgent("other"); // so that the unresponsive provider is asked first
       LiveJobs.awaitPrice(consumer, request, DEAR);
       ConsumerClient.Quote quote = consumer.quote(request);
       devnet.startAgent("other");
@@ -94,7 +95,7 @@ final class LostNodes implements AutoCloseable {
     JobRequest request = LiveJobs.request(MUTE, SHORT);
     for (int i = 0; i < jobs; i++) {
       LiveJobs.awaitPrice(consumer, request, CHEAP);
-      devnet.stopAgent("helper"); // so that the mute provider gets the job
+      devnet.stopAgent("helper"); // so that the unresponsive provider gets the job
       LiveJobs.awaitPrice(consumer, request, DEAR);
       String order = consumer.submit(consumer.quote(request)).orderHash().hex();
       LiveJobs.awaitState(consumer, order, Set.of("ASSIGNED"), 1);

@@ -124,7 +124,6 @@ final class BenchedCommittee implements AutoCloseable {
     return anvil.version();
   }
 
-  /** Returns the CPU time that the chain's process has used, in ns. */
   long chainCpuNs() {
     return ProcessHandle.of(anvil.pid())
         .flatMap(process -> process.info().totalCpuDuration())
@@ -132,7 +131,7 @@ final class BenchedCommittee implements AutoCloseable {
         .toNanos();
   }
 
-  /** Starts {@code alive} members and one-second blocks, and waits until all are connected. */
+  /** Starts {@code alive} nodes, mines a block every second, and waits for the nodes to connect. */
   void start(int alive) {
     for (int i = 0; i < alive; i++) {
       var _ =

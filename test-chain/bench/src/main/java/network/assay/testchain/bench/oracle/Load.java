@@ -34,13 +34,13 @@ final class Load {
   /** The final wait, so that the CPU time includes the nodes' processing of the last report. */
   private static final long FOLLOWED_MS = 1_500;
 
-  /** The feeders' polling interval. Polling faster would take CPU time from the nodes. */
+  /** How often the threads that submit verdicts poll. A shorter interval would slow the nodes. */
   private static final long POLL_MS = 20;
 
   /** The minimum number of verdicts in flight: eight full reports, enough to saturate the nodes. */
   private static final int UNDER_WAY_MIN = 2_048;
 
-  /** The minimum in flight for a large committee, which needs several seconds for each report. */
+  /** The minimum number of verdicts in flight for a large committee, whose reports are slow. */
   private static final int CROWDED_UNDER_WAY_MIN = 160;
 
   /**

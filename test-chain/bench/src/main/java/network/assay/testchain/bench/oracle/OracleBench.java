@@ -78,7 +78,7 @@ final class OracleBench {
     return new BenchReport("oracle", BenchReport.machine(how), versions, figures, Map.of(), goals);
   }
 
-  /** Warms up the JIT, so that the first committee is not at a disadvantage against the last. */
+  /** Runs an unmeasured committee to warm up the JIT, so that the first result is not too low. */
   private void rehearse() {
     int count = REHEARSED * percent / 100;
     progress.accept(

@@ -70,7 +70,6 @@ final class ReportWatch implements AutoCloseable {
     }
   }
 
-  /** Returns the reports seen so far, in chain order. */
   List<Seen> seen() {
     return List.copyOf(seen);
   }

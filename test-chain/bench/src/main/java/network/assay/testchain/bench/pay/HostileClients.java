@@ -48,11 +48,11 @@ final class HostileClients {
   }
 
   /**
-   * Sends the payments, and records the double charges and unpaid requests.
+   * Sends the payments, and records the double charges and unpaid requests. Both parameters count
+   * requests that were paid earlier, and both include the request that opened the session.
    *
-   * @param more the number of sequential requests that the first wallet has already paid for
-   * @param each the number of requests that every wallet has already paid for; both counts include
-   *     the request that opened the session
+   * @param more the number of requests that only the first wallet has sent
+   * @param each the number of requests that every wallet has sent
    */
   void run(long more, long each) throws Exception {
     long doubled = 0;

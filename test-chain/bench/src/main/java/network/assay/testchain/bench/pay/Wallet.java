@@ -105,7 +105,7 @@ final class Wallet {
     return price;
   }
 
-  /** Returns the payment header for request {@code n}, which must be at least 2. */
+  /** Returns the payment header for the nth request. The first was paid on opening the session. */
   String payment(long n) {
     return payment(n, null);
   }

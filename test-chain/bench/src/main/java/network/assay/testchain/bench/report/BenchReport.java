@@ -22,7 +22,7 @@ public record BenchReport(
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
-  /** A goal and its measured value. A noisy value must beat the goal by at least its noise. */
+  /** A goal and its measured value. To meet the goal, a value must beat it by its uncertainty. */
   public record Goal(String name, long value, long goal, String unit, boolean met) {
     public static Goal atLeast(String name, long value, long goal, String unit) {
       return new Goal(name, value, goal, unit, value >= goal);
@@ -68,7 +68,6 @@ public record BenchReport(
     return JSON.writeValueAsString(this);
   }
 
-  /** Formats the figures, other projects' figures and goals as text, one per line. */
   public String toText() {
     StringBuilder text = new StringBuilder();
     figures.forEach((name, value) -> text.append("%-48s %,14d%n".formatted(name, value)));

@@ -91,7 +91,6 @@ public final class AzureTrace {
         .toList();
   }
 
-  /** Reads the requests of one trace, and throws if it has none. */
   public static List<Row> rows(Path file) {
     try (BufferedReader in = Files.newBufferedReader(file, UTF_8)) {
       List<Row> out = new ArrayList<>();

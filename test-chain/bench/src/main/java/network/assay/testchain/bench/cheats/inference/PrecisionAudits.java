@@ -72,7 +72,7 @@ final class PrecisionAudits {
     }
   }
 
-  /** The provider's cost of a run, in token base units. */
+  /** What one run of answers costs the provider, in token base units. */
   record Cost(long refunds, long penalties, boolean sampled) {
     long total() {
       return refunds + penalties;
@@ -130,8 +130,8 @@ final class PrecisionAudits {
   }
 
   /**
-   * Creates an answer that is sampled or not, as requested. The request is reused, because
-   * searching for a new one for every sale would take minutes.
+   * Creates an answer that the oracles sample for an audit only if {@code sampled} is true.
+   * Requests are cached, because searching for a suitable one for every answer would take minutes.
    */
   private Claim answer(Run run, boolean sampled) {
     while (true) {
