@@ -118,17 +118,17 @@ public final class EvidenceHandler {
   }
 
   /**
-   * The result of processing a certificate.
+   * The result of processing a quorum's acknowledgements (a certificate).
    *
-   * @param draw this node's signed reveal, or empty if it cannot reveal yet
-   * @param waits whether the reveal waits for other replicas, rather than for a missing bundle
+   * @param draw this node's signed sample seed, or empty if the node cannot reveal the seed yet
+   * @param waits true if the seed is withheld until other replicas of the job have committed
    */
   record Certified(Optional<SignedStruct> draw, boolean waits) {}
 
   /**
-   * Responds to a validated certificate with this node's DrawReveal.
+   * Reveals this node's sample seed in response to a validated certificate, if it can yet.
    *
-   * @param awaited the replicas' jobs that must commit before any draw is revealed
+   * @param awaited the ids of the replica jobs that must commit before the seed is revealed
    */
   Certified certify(Turn turn, AckCertificate certificate, Set<Long> awaited) {
     long jobId = certificate.getJobId();
@@ -169,7 +169,7 @@ public final class EvidenceHandler {
     }
   }
 
-  /** Reveals this node's draw for another replica that was waiting for the rest to commit. */
+  /** Reveals this node's sample seed for a replica job that was waiting for the other replicas. */
   private void revealWaiting(Turn turn, long jobId) {
     Optional<byte[]> certificate = EvidenceStore.certificate(turn.tx(), jobId);
     Optional<OpenCase> open = cases.find(jobId).filter(c -> c.phase == Phase.EVIDENCE);
@@ -250,7 +250,7 @@ public final class EvidenceHandler {
     return message;
   }
 
-  /** Stores another member's first revealed draw. The device must then open that sample too. */
+  /** Stores the first sample seed that a peer reveals. The device must deliver that sample too. */
   void reveal(Turn turn, long jobId, Address oracle, SignedWords reveal) {
     StoredStruct stored = Wire.stored(reveal);
     if (EvidenceStore.putReveal(turn.tx(), jobId, oracle, stored)) {
@@ -266,16 +266,17 @@ public final class EvidenceHandler {
     return cases.find(jobId).filter(open -> open.phase != Phase.EVIDENCE);
   }
 
-  /** Returns the draws that the device has yet to open, or empty if the job is not open here. */
+  /** Returns the seeds of the samples that the device still owes. Empty for an untracked job. */
   Optional<List<SignedStruct>> unopened(long jobId) {
     return cases.find(jobId).map(open -> open.samples.unopenedReveals());
   }
 
   /**
-   * Stores a checked opening. Returns false if this node has not revealed its draw for this bundle.
+   * Stores a checked opening (sampled values with their proofs). Returns false if this node has not
+   * yet revealed its sample seed for this bundle.
    *
-   * <p>An oracle forwards only the opening of its own sample, and only if the device sent it. This
-   * way n openings take n² messages instead of n³.
+   * <p>An oracle forwards only the opening of its own sample, and only if the device sent it
+   * directly. With n oracles, this takes n² messages instead of n³.
    */
   boolean opening(
       Turn turn, CaseFacts facts, CheckedOpening opening, int members, boolean fromDevice) {
@@ -331,7 +332,7 @@ public final class EvidenceHandler {
     }
   }
 
-  /** Resumes the jobs that were open before a restart. */
+  /** Resumes the jobs that were unfinished before a restart. */
   public void restore(Turn turn) {
     for (OpenCase open : cases.restore(turn)) {
       if (open.phase != Phase.EVIDENCE) {

@@ -161,7 +161,6 @@ public final class EvidenceIntake {
         }));
   }
 
-  /** Validates and stores a telemetry batch of a running job. */
   public void telemetry(TelemetryBatchMessage message) {
     SignedWords signed = Wire.words(message.getBatch());
     long jobId = TelemetryBatch.fromWords(signed.words()).jobId();
@@ -209,8 +208,8 @@ public final class EvidenceIntake {
   }
 
   /**
-   * Returns the bundle's batches that the device validly signed. Invalid ones are left for the
-   * verifier to report.
+   * Returns the bundle's telemetry batches that the device validly signed. The verifier reports the
+   * invalid batches later.
    */
   private List<CheckedBatch> batchesOf(EvidenceBundle bundle, Address device) {
     return bundle.telemetry().stream()
@@ -229,9 +228,9 @@ public final class EvidenceIntake {
   }
 
   /**
-   * Validates a certificate of 2f+1 Acks, fetches the bundle if it is missing, and returns this
-   * node's DrawReveal. For replicated work, the reveal waits until all replicas have committed or
-   * timed out.
+   * Validates a quorum's acknowledgements, fetches the bundle if it is missing, and returns this
+   * node's signed sample seed. For replicated work, the call is refused until the other replicas
+   * have committed or timed out.
    */
   public SignedStruct certificate(AckCertificate certificate) {
     EvidenceHandler.Certified found = certified(certificate);
@@ -312,7 +311,9 @@ public final class EvidenceIntake {
     }
   }
 
-  /** Buffers an early message. If the certificate has arrived meanwhile, handles it at once. */
+  /**
+   * Buffers a message that came before its job's certificate, or handles it if that just arrived.
+   */
   private void keep(long jobId, PeerMessage message) {
     early.keep(jobId, message);
     if (cases.certified(jobId)) {
@@ -324,7 +325,7 @@ public final class EvidenceIntake {
     return Opening.fromWords(Wire.words(message.getOpening()).words()).jobId();
   }
 
-  /** Handles an opening from the device. An opening after the verdict is kept for an appeal. */
+  /** Handles sampled values from the device. Values that arrive late are kept for an appeal. */
   public void ownOpening(OpeningMessage message) {
     long jobId = jobOf(message);
     if (opening(message, true) || late.take(jobId, message, facts -> hasFiles(facts, message))) {
@@ -337,13 +338,13 @@ public final class EvidenceIntake {
     }
   }
 
-  /** Returns the oracles' signed draws that the device has not yet opened to this node. */
+  /** Returns the oracles' signed seeds whose samples the device has not yet sent to this node. */
   public List<SignedStruct> unopened(long jobId) {
     return await(loop.call(_ -> evidenceHandler.unopened(jobId))).orElseGet(() -> late.unopened(jobId));
   }
 
   private void adopt(JobOnChain job, Bytes32 bundleHash) {
-    cases.requireTaking(); // Checked first, to avoid a useless download.
+    cases.requireTaking(); // Refuse before the download if this node is shutting down.
     byte[] bytes =
         bundles
             .fetch(job.job().epoch(), job.job().jobId(), bundleHash)
@@ -373,7 +374,7 @@ public final class EvidenceIntake {
     int members = committee(facts.epoch()).n();
     CheckedOpening opening = EvidenceChecks.opening(message, facts, domains);
     if (!hasFiles(facts, message)) {
-      // The opening is not stored until the program's files arrive, so the device must resend it.
+      // The program's files are missing, so drop the opening. The device is told to resend it.
       return !fromDevice;
     }
     return await(loop.call(turn -> evidenceHandler.opening(turn, facts, opening, members, fromDevice)));
@@ -385,7 +386,7 @@ public final class EvidenceIntake {
         .orElse(true);
   }
 
-  /** Validates and stores another member's reveal. Returns false if the bundle is unknown. */
+  /** Validates and stores a peer's revealed sample seed. Returns false if its bundle is unknown. */
   private boolean reveal(SignedStruct message) {
     SignedWords signed = Wire.words(message);
     DrawReveal reveal = DrawReveal.fromWords(signed.words());

@@ -10,8 +10,8 @@ import network.assay.oracle.node.trace.JobSpans;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The in-memory state of an open job. Use it only on the event loop. Only the fields of {@link
- * #row} survive a restart.
+ * The in-memory state of an unfinished job. Use it only on the event loop. Only the fields of
+ * {@link #row} survive a restart.
  */
 final class OpenCase {
   /** The bundle's summary. It is replaced if a quorum certifies a different bundle. */
@@ -21,7 +21,7 @@ final class OpenCase {
   String note = "";
   int attempt = 1;
 
-  /** The oracles' samples and their openings, tracked once this node has revealed its draw. */
+  /** The oracles' samples and the device's responses, tracked after this node reveals its seed. */
   Samples samples;
 
   long revealedAtMs;
@@ -29,21 +29,20 @@ final class OpenCase {
   /** The job's deadline on chain, once it has been read. */
   long deadlineS = Long.MAX_VALUE;
 
-  /** The numbers of overdue samples and of openings at the last verification, and its time. */
+  /** The counts of overdue samples and received openings at the last verification, and its time. */
   record EarlyCheck(int overdue, int openings, long atMs) {
     static final EarlyCheck NONE = new EarlyCheck(0, 0, 0);
   }
 
   EarlyCheck checked = EarlyCheck.NONE;
 
-  /** How often {@code Upkeep} has found this case stalled. */
   int reminders;
 
   boolean judging;
   int judgeFailures;
   long lastSpokenMs;
 
-  /** When the case was opened or restored, in Unix milliseconds of the local clock. */
+  /** When this node began or resumed tracking the job, in Unix milliseconds. */
   private final long begunMs = System.currentTimeMillis();
 
   private long phaseSinceMs = begunMs;

@@ -9,7 +9,7 @@ public interface PeerOut {
 
   void send(long epoch, int index, PeerMessage message);
 
-  /** Whether 2f peers receive this node's observations as fast as it sends them. */
+  /** Whether enough peers for a quorum receive this node's messages as fast as it sends them. */
   default boolean isHeard(long epoch) {
     return true;
   }

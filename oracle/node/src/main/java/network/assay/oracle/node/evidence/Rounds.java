@@ -23,8 +23,9 @@ import network.assay.oracle.verify.replica.ReplicaRound;
 import network.assay.oracle.verify.replica.SeatOnChain;
 
 /**
- * Tracks the round in which the replicas of a job commit to their results. The round closes when
- * this node reveals its sample for any replica. Later replicas are not acknowledged.
+ * Tracks the round in which the replicas of a job (copies run by different providers) commit to
+ * their results. The round closes when this node reveals its sample seed for any replica, and the
+ * node then refuses further replicas' evidence.
  */
 public final class Rounds {
   private final Chain chain;
@@ -65,14 +66,17 @@ public final class Rounds {
             .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Whether this node has closed the round by revealing a draw. Event loop only. */
+  /** Whether this node has revealed a sample seed for any replica. Call only on the event loop. */
   boolean isClosed(Turn turn, CaseFacts facts) {
     return facts.coverage().isReplicated()
         && jobs(facts).stream()
             .anyMatch(job -> EvidenceStore.reveal(turn.tx(), job, self).isPresent());
   }
 
-  /** Whether the round is closed, or every awaited replica is certified. Event loop only. */
+  /**
+   * Whether this node may reveal its sample seed: it has already done so for another replica, or a
+   * quorum has acknowledged the evidence of every awaited replica. Call only on the event loop.
+   */
   boolean isWhole(Turn turn, CaseFacts facts, Set<Long> awaited) {
     return isClosed(turn, facts)
         || awaited.stream().allMatch(job -> EvidenceStore.certificate(turn.tx(), job).isPresent());

@@ -46,7 +46,6 @@ public final class Upkeep {
     this.watch = watch;
   }
 
-  /** Starts the periodic sweep. Call it once, on the event loop. */
   public void start() {
     loop.after(SWEEP_MS, this::sweep);
   }
@@ -61,15 +60,15 @@ public final class Upkeep {
         .forEach(c -> {
           c.lastSpokenMs = turn.nowMs();
           watch.follow(turn, c.facts.jobId());
-          // Resend at doubling intervals: openings are large, and a case may stall for a whole
-          // opening window.
+          // Resend at doubling intervals, because the messages are large and a job may stall for as
+          // long as its device has to deliver the samples.
           if (Integer.bitCount(++c.reminders) == 1) {
             tell(turn, c, message -> peers.broadcast(c.facts.epoch(), message));
           }
         });
   }
 
-  /** Sends a reconnected peer the evidence of the undecided jobs of its committees. */
+  /** Sends a reconnected peer the evidence of the undecided jobs that it also has to verify. */
   public void connected(Turn turn, Address oracle) {
     cases.all().stream()
         .filter(c -> c.phase.compareTo(Phase.DECIDED) < 0)

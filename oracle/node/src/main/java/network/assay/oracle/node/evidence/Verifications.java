@@ -45,17 +45,17 @@ public final class Verifications implements AutoCloseable {
   /** The limit on attempts at a verification that fails because of a fault in this node. */
   private static final int FAILURES_MAX = 5;
 
-  /** After this many attempts without agreement, the job is left to its deadline on chain. */
+  /** After this many attempts without consensus, the node gives up and lets the job time out. */
   private static final int ATTEMPTS_MAX = 16;
 
   private static final int LINE_CHARS_MAX = 500;
 
   private static final long RETRY_MS = 1_000;
 
-  /** The time allowed for exchanging openings and conflicts before a job is verified again. */
+  /** The time that oracles get to exchange their evidence before a job is verified again. */
   private static final long EXCHANGE_MS = 300;
 
-  /** After a FRAUD finding the wait between attempts doubles up to this. */
+  /** The limit on the retry delay, which doubles with each attempt once this node finds FRAUD. */
   private static final long FRAUD_ATTEMPT_MS_MAX = 300_000;
 
   private final EventLoop loop;
@@ -69,7 +69,7 @@ public final class Verifications implements AutoCloseable {
   private final Metrics metrics;
   private final ExecutorService pool;
 
-  /** Runs container programs again. These tasks mostly wait, so they bypass the bounded pool. */
+  /** Executes re-runs of container programs. They mostly wait, so they bypass the bounded pool. */
   private final ExecutorService programs = Executors.newVirtualThreadPerTaskExecutor();
 
   private Judge withPeers;
@@ -96,7 +96,7 @@ public final class Verifications implements AutoCloseable {
     this.peers = peers;
     this.observing = observing;
     this.metrics = metrics;
-    // The queue is bounded by Cases, because each open job has at most one entry.
+    // The queue needs no limit: Cases limits the jobs, and each job has at most one entry.
     this.pool =
         Executors.newFixedThreadPool(
             threads, Thread.ofPlatform().name("assay-verify-", 0).daemon(true).factory());
@@ -108,8 +108,8 @@ public final class Verifications implements AutoCloseable {
   }
 
   /**
-   * Sets the judge that splits a program's re-runs with the peers. It is used only for the first
-   * attempt: after a disagreement, this node re-runs every sample itself.
+   * Sets the verifier that divides a program's re-runs among the oracles. It is used only for the
+   * first attempt: after a disagreement, this node re-runs every sample itself.
    */
   public void shareReruns(Judge shared) {
     withPeers = shared;
@@ -134,8 +134,8 @@ public final class Verifications implements AutoCloseable {
   }
 
   /**
-   * Verifies with the peers' help if every sample is opened, and alone otherwise. The choice is
-   * made this late because the last opening can arrive after the verification was scheduled.
+   * Shares the re-runs with the peers if the device has delivered every sample, and otherwise
+   * verifies alone. The choice is made here because a sample can arrive after scheduling.
    */
   private Assessment shareIfOpened(EvidenceCase evidence, CaseFacts facts) {
     boolean isOpened = CaseRule.unopened(evidence, facts.coverage()).isEmpty();
@@ -167,9 +167,9 @@ public final class Verifications implements AutoCloseable {
   }
 
   /**
-   * Returns the delay before the next attempt, which doubles after a FRAUD finding. An oracle that
-   * was down ends its opening window later than the others, and faulty oracles must not be able to
-   * use up the attempts before then.
+   * Returns the delay before the next attempt. If this node found FRAUD, the delay doubles each
+   * time. An oracle that was down waits longer than the others for the device's samples, and faulty
+   * oracles must not be able to use up the attempts during that wait.
    */
   private static long attemptDelayMs(OpenCase open) {
     return open.foundFraud()
@@ -183,7 +183,7 @@ public final class Verifications implements AutoCloseable {
     turn.afterCommit(() -> messages.forEach(message -> peers.broadcast(facts.epoch(), message)));
   }
 
-  /** Returns the stored reveals, openings and conflict that a peer needs to verify the job. */
+  /** Returns the job's stored seeds, sampled values and telemetry conflict as peer messages. */
   List<PeerMessage> evidenceMessages(Turn turn, long jobId) {
     List<PeerMessage> messages = new ArrayList<>();
     for (StoredStruct reveal : EvidenceStore.reveals(turn.tx(), jobId)) {

@@ -45,7 +45,7 @@ public final class JobViews {
                     .build()));
   }
 
-  /** Returns the job's view, with the encrypted result only if the decided verdict pays for it. */
+  /** Returns the job's view. It includes the encrypted result only if the provider is paid. */
   public JobView withResult(long jobId) {
     JobView view = of(jobId);
     if (view.getCount() == 0
@@ -122,7 +122,7 @@ public final class JobViews {
         outcome.evidenceTree().path(i).forEach(sibling -> out.addPath(Wire.bytes(sibling)));
         byte[] leaf = row.leaf();
         if (leaf != null && !Merkle.leaf(leaf).equals(entry.leafHash())) {
-          out.clearLeaf(); // This node's evidence leaf differs from the committee's.
+          out.clearLeaf(); // Omit this node's Merkle leaf: the committee agreed on another.
         }
       }
     }

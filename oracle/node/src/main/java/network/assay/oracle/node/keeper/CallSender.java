@@ -33,16 +33,17 @@ final class CallSender {
     this.coinPriceDollars = coinPriceDollars;
   }
 
-  /** Whether an earlier call is still not mined. Another one would only queue behind it. */
+  /** Whether the previous transaction is still pending. A new one would only queue behind it. */
   boolean isBlocked() {
     unconfirmed = unconfirmed.filter(sender::isPending);
     return unconfirmed.isPresent();
   }
 
   /**
-   * Returns true once the call is mined, and false if it was not sent.
+   * Sends the call and returns true once it is mined. Returns false without sending if the call
+   * would revert or its gas would cost too much.
    *
-   * @param purpose the call's name in the sender's journal
+   * @param purpose the call's name in the transaction journal
    */
   boolean send(String purpose, Duty.Call call, BigInteger baseFeePerGas) {
     OptionalLong gas = estimate(call.intent().apply(purpose));
@@ -61,7 +62,6 @@ final class CallSender {
     return true;
   }
 
-  /** Estimates the call's gas, or returns empty if it would revert. */
   private OptionalLong estimate(TxIntent intent) {
     try {
       return OptionalLong.of(estimator.estimate(intent));

@@ -36,8 +36,8 @@ public final class EventLoop implements AutoCloseable {
   private static final long IDLE_MS_MAX = 1_000;
 
   /**
-   * The minimum interval between turns. It is small compared with network latency, and saves a busy
-   * node from syncing its disk for every message.
+   * The minimum interval between database transactions. It is small compared with network latency,
+   * and saves a busy node from syncing its disk for every message.
    */
   private static final long APART_MS = 10;
 
@@ -76,7 +76,7 @@ public final class EventLoop implements AutoCloseable {
   }
 
   /**
-   * Runs a function on the loop. The future completes only after the turn's commit, so a response
+   * Runs a function on the loop. The future completes only after the database commit, so a response
    * never refers to state that is not yet durable.
    */
   public <T extends @Nullable Object> CompletableFuture<T> call(Function<Turn, T> question) {
@@ -107,12 +107,11 @@ public final class EventLoop implements AutoCloseable {
     timers.add(new Timer(monotonicMs() + Math.max(0, delayMs), timerOrder++, event));
   }
 
-  /** Returns the failure that halted the loop, or null if there is none. */
   public @Nullable Throwable haltedBy() {
     return halted.get();
   }
 
-  /** Returns the time since the last turn ended. Callers use it to detect a hung loop. */
+  /** Returns the time since the loop's last iteration ended, which reveals a hung loop. */
   public long sinceLastTurnMs() {
     return monotonicMs() - lastTurnMs;
   }

@@ -21,7 +21,6 @@ import network.assay.contracts.service.spring.RoleMetrics;
  * come from input, so their number is bounded. {@link MetricNames} describes them.
  */
 public final class Metrics {
-  /** The HTTP content type of {@link #text}. */
   public static final String CONTENT_TYPE = "text/plain;version=0.0.4;charset=utf-8";
 
   private static final String PREFIX = "assay_oracle_";

@@ -20,14 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** Polls and caches this oracle's gas balance, stake and committee removal, twice a minute. */
+/** Polls and caches this oracle's gas balance, stake and removal status every 30 seconds. */
 public final class AccountMonitor implements GasAllowance {
   private static final Logger LOG = LoggerFactory.getLogger(AccountMonitor.class);
 
   /** A snapshot older than this is treated as unknown. */
   private static final long STALE_MS = 300_000;
 
-  /** Failures of the transaction sender degrade health only after this many polls in a row. */
+  /** Health degrades once the transaction sender has been unhealthy in this many polls in a row. */
   private static final int TROUBLE_LOOKS = 3;
 
   /** The chain queries of one poll. Each may throw. */
@@ -136,7 +136,7 @@ public final class AccountMonitor implements GasAllowance {
     senderTroubles = sender.get().isUp() ? 0 : senderTroubles + 1;
   }
 
-  /** Returns how far the gas balance will last, or empty until the sender has read it. */
+  /** Returns a forecast for the gas balance, or empty until the transaction sender has read it. */
   Optional<GasOutlook> outlook() {
     return outlook.get();
   }
@@ -159,7 +159,9 @@ public final class AccountMonitor implements GasAllowance {
     }
   }
 
-  /** Checks the daily gas budget. The snapshot may miss the last 30 seconds of spending. */
+  /**
+   * Returns an error message if the daily gas budget was used up at the last poll, or else empty.
+   */
   @Override
   public Optional<String> closed() {
     return perDayMaxWei
@@ -173,8 +175,8 @@ public final class AccountMonitor implements GasAllowance {
   }
 
   /**
-   * Returns an allowance that closes once more than {@code percent} of today's gas funds are spent.
-   * The funds are the daily budget, or the balance plus today's spending if that is less.
+   * Returns an allowance that refuses spending once more than {@code percent} of today's gas funds
+   * are spent. The funds are the balance plus today's spending, capped at the daily budget.
    */
   public GasAllowance share(int percent) {
     return () ->

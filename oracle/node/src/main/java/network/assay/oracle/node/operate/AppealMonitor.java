@@ -17,17 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/**
- * Tracks the appeals that wait for this key's vote, because a missed vote costs stake. It asks the
- * chain only about challenges that are undecided.
- */
+/** Tracks the appeals that wait for this oracle's vote, because a missed vote costs stake. */
 public final class AppealMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(AppealMonitor.class);
 
-  /** The number of consecutive failed polls after which the appeals count as unknown. */
+  /** After this many failed polls in a row, the list of pending appeals is reported as unknown. */
   private static final int TROUBLE_LOOKS = 3;
 
-  /** Decided appeals are rechecked every ten minutes, as a chain reorg can change the panel. */
+  /** Polls between rechecks of decided appeals (ten minutes), as a reorg can change the panel. */
   private static final int LOOKS_TO_ASK_AGAIN = 20;
 
   private final Supplier<List<VerdictChallenged>> challenges;
@@ -40,8 +37,8 @@ public final class AppealMonitor {
   private volatile HealthReading health = HealthReading.up("appeals have not been checked yet");
 
   /**
-   * @param challenges supplies the challenges on which the panel can still vote
-   * @param chain reads a challenge's appeal and this key's role in it; may throw
+   * @param challenges supplies the disputed verdicts on which the panel can still vote
+   * @param chain reads a dispute's appeal and this oracle's role in it, and may throw
    */
   public AppealMonitor(
       Supplier<List<VerdictChallenged>> challenges, Function<VerdictChallenged, Appeal> chain) {

@@ -35,7 +35,7 @@ import network.assay.oracle.node.peer.PeerProgress.Sighting;
 import network.assay.oracle.node.store.CaseStore;
 import network.assay.oracle.node.store.CommitteeStore;
 
-/** Serves the operator's commands, such as {@link OperatorStatus} and draining. Thread-safe. */
+/** Implements the operator's commands, such as status and drain. Thread-safe. */
 public final class OperatorService {
   private static final long DUTY_S = 30 * 86_400L;
   private static final long LOOP_MS_MAX = 5_000;
@@ -122,7 +122,6 @@ public final class OperatorService {
     }
   }
 
-  /** Asks the event loop for the number of open jobs at each stage. */
   UnderWay underWay() {
     try {
       return inside

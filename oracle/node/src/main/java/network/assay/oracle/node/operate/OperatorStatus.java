@@ -45,9 +45,10 @@ public record OperatorStatus(
     Optional<Questions> questions) {
 
   /**
-   * Counts of the questions that contracts asked a model. All but {@code open} start at startup.
+   * Counts of the questions that smart contracts asked a model. {@code open} is the current number
+   * of unanswered questions, and the other fields count from the node's start.
    *
-   * @param delivered answers that this oracle sent to the chain in its turn
+   * @param delivered answers that this oracle sent to the chain
    * @param refused questions that this oracle cannot answer
    * @param expired other questions that got no answer by their deadline
    */
@@ -126,9 +127,9 @@ public record OperatorStatus(
   public record Clock(long aheadS, long chainTimeS) {}
 
   /**
-   * The state of the protection against signing two reports for one height.
+   * The state of the guard against signing two different reports with one sequence number.
    *
-   * @param contradictions conflicting signatures seen from this key, a sign of a second process
+   * @param contradictions conflicting signatures by this key, which suggest a second node uses it
    */
   public record SignOnce(
       long reportsSigned, long lastEpoch, long lastHeight, long contradictions, String alarm) {}

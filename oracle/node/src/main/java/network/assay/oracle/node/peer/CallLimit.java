@@ -21,7 +21,7 @@ final class CallLimit implements ServerInterceptor {
    */
   static final int CALLS_MAX = 256;
 
-  /** The limit on devices waiting for a GPU challenge, each of which takes a few hundred bytes. */
+  /** The limit on calls that wait for a GPU challenge. Each uses a few hundred bytes of memory. */
   static final int WAITING_MAX = 4_096;
 
   private final Semaphore places;

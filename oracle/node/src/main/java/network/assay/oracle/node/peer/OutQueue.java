@@ -15,10 +15,12 @@ final class OutQueue {
   static final int MESSAGES_MAX = 4_096;
   static final long BYTES_MAX = 32L * 1024 * 1024;
 
-  /** Enough messages in flight to fill a slow link, as a peer responds only after a disk write. */
+  /**
+   * The limit on messages in flight. It is high because a peer responds only after a disk write.
+   */
   private static final int UNDER_WAY_MAX = 32;
 
-  /** Kept low, so that a node with slow peers sends fewer and larger batches. */
+  /** A low limit on observation messages in flight, so that slow peers get larger batches. */
   private static final int OBSERVATIONS_UNDER_WAY_MAX = 2;
 
   /** A FIFO queue for one priority, with a limit on the messages in flight. */
@@ -122,7 +124,6 @@ final class OutQueue {
     }
   }
 
-  /** Whether no observations are waiting in the queue. */
   synchronized boolean hasSaidAll() {
     return observations.messages.isEmpty();
   }

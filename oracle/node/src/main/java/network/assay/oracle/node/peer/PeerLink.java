@@ -78,14 +78,14 @@ final class PeerLink implements AutoCloseable {
     sender.start();
   }
 
-  /** Reconnects without waiting for the backoff, for example when the peer's pin becomes known. */
+  /** Reconnects immediately, for example once the peer's TLS key hash is read from the chain. */
   void retry() {
     if (!ready) {
       channel.resetConnectBackoff();
     }
   }
 
-  /** Reconnects after a call from the peer, since gRPC's own backoff can last two minutes. */
+  /** Reconnects now because the peer has called this node. gRPC's backoff can last two minutes. */
   void heard() {
     long nowMs = EventLoop.monotonicMs();
     if (!ready && nowMs - heardMs >= HEARD_MS_MIN) {
@@ -131,7 +131,7 @@ final class PeerLink implements AutoCloseable {
     if (now && !ready) {
       ready = true;
       backoffMs = 0;
-      LockSupport.unpark(sender); // Ends the sender's backoff.
+      LockSupport.unpark(sender); // Wakes the sender thread if it is waiting to retry.
       onConnected.accept(oracle);
     } else if (!now) {
       ready = false;
@@ -156,7 +156,7 @@ final class PeerLink implements AutoCloseable {
         Thread.currentThread().interrupt();
         return;
       } catch (RuntimeException | Error e) {
-        // Count the failure in the next iteration, because counting can itself run out of memory.
+        // Update the failure metric in the next iteration: after an OutOfMemoryError it may throw.
         failed = true;
       }
     }
@@ -220,7 +220,7 @@ final class PeerLink implements AutoCloseable {
         case UNAVAILABLE, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, CANCELLED -> again();
         default -> {
           if (status.getCause() instanceof Error || status.getCause() instanceof IOException) {
-            again(); // Retry this local failure. A rejection by the peer would carry no cause.
+            again(); // The failure is local, so retry. A peer's rejection has no Java cause.
             return;
           }
           metrics.count("peer_messages_refused");
@@ -242,7 +242,7 @@ final class PeerLink implements AutoCloseable {
     }
   }
 
-  /** Fetches a height's decision, or empty if the peer lacks it or does not respond. Blocks. */
+  /** Fetches a consensus decision. Blocks. Empty if the peer lacks it or does not respond. */
   Optional<Decision> decision(long epoch, long seq) {
     try {
       return Optional.of(

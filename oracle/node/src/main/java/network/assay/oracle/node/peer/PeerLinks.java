@@ -28,10 +28,9 @@ import network.assay.oracle.node.evidence.PeerOut;
 import network.assay.oracle.node.metrics.Metrics;
 import network.assay.oracle.report.Decision;
 
-/** The outgoing connections to other oracles, by address. Sends never block, but queries do. */
+/** The outgoing connections to other oracles. Sending never blocks, but fetching data does. */
 public final class PeerLinks
     implements PeerOut, BundleSource, CommitteeManager.DecisionSource, AutoCloseable {
-  /** The host and port on which a peer listens. */
   public record Endpoint(String host, int port) {}
 
   /**
@@ -113,7 +112,7 @@ public final class PeerLinks
     return new Change(wanted.size(), opened, ended);
   }
 
-  /** Opens a link, or returns false for an invalid host, which must not block other peers. */
+  /** Connects to a peer. An invalid host returns false, so that other peers are still connected. */
   private boolean start(Address oracle, Endpoint endpoint) {
     try {
       PeerLink link = open(oracle, endpoint);
@@ -141,7 +140,7 @@ public final class PeerLinks
     return new PeerLink(oracle, channel, metrics, onConnected);
   }
 
-  /** Returns whether the TLS pin belongs to the oracle, and counts a mismatch as its fault. */
+  /** Whether this TLS key hash is the oracle's. A mismatch counts as a fault of a known oracle. */
   private boolean shows(Address oracle, Bytes32 pin) {
     boolean own = directory.isPinOf(oracle, pin);
     if (!own && directory.knows(oracle)) {
@@ -150,7 +149,7 @@ public final class PeerLinks
     return own;
   }
 
-  /** Reconnects to all disconnected peers at once, after new pins were read from the chain. */
+  /** Reconnects to all disconnected peers, after new TLS key hashes were read from the chain. */
   public void retry() {
     links.values().forEach(PeerLink::retry);
   }
@@ -174,7 +173,7 @@ public final class PeerLinks
             .count();
   }
 
-  /** Whether there is a live connection to each configured peer. */
+  /** Returns, for each configured peer, whether its connection is up. */
   public Map<Address, Boolean> connections() {
     Map<Address, Boolean> out = new TreeMap<>();
     links.forEach((oracle, link) -> out.put(oracle, link.connected()));

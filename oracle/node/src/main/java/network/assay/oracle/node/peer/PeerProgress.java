@@ -9,13 +9,13 @@ import network.assay.oracle.node.loop.EventLoop;
 import network.assay.oracle.report.Decision;
 import network.assay.oracle.report.PeerMessage;
 
-/** Tracks when each peer last called, and the highest height that it voted on. Thread-safe. */
+/** Tracks each peer's last call and the newest consensus height that it reached. Thread-safe. */
 public final class PeerProgress {
   /**
    * A peer's latest activity.
    *
    * @param heardMs the time of its last call, from {@link EventLoop#monotonicMs}
-   * @param epoch the epoch of the newest height in its messages, or 0 if there was none
+   * @param epoch the epoch of its newest consensus message, or 0 if there was none
    */
   public record Sighting(long heardMs, long epoch, long height) {
     Sighting at(long nowMs) {
@@ -47,7 +47,7 @@ public final class PeerProgress {
     seen.merge(oracle, NEVER.at(EventLoop.monotonicMs()), (was, now) -> was.at(now.heardMs()));
   }
 
-  /** Records the height of a message from the peer's authenticated connection. */
+  /** Records the consensus sequence number in a message from an authenticated peer. */
   void heard(Address oracle, long epoch, PeerMessage message) {
     long seq =
         switch (message) {

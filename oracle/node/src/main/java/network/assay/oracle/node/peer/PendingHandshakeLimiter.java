@@ -31,7 +31,7 @@ final class PendingHandshakeLimiter extends ChannelInboundHandlerAdapter {
   private static final ThreadFactory THREADS =
       Thread.ofPlatform().daemon(true).name("assay-door-", 0).factory();
 
-  /** Shared by all servers of the process, like gRPC's defaults. Threads start on first use. */
+  /** Netty thread groups that all servers of the process share. Threads start on first use. */
   private static final EventLoopGroup ACCEPTING = loops(1);
 
   private static final EventLoopGroup SERVING =

@@ -38,7 +38,7 @@ public final class PinnedTls implements PeerTransport {
 
   /**
    * @param executor runs the handlers of calls, which may block
-   * @param onIngress interceptors for every call on the ingress port
+   * @param onIngress interceptors for every call on the public port
    */
   public PinnedTls(NodeCertificate own, Executor executor, ServerInterceptor... onIngress) {
     this.onIngress = List.of(onIngress);

@@ -21,9 +21,9 @@ import network.assay.contracts.wire.OracleAuditsGrpc;
 import network.assay.oracle.node.committee.WireCodec;
 import network.assay.oracle.node.metrics.Metrics;
 
-/** The two gRPC servers: the public ingress, and one that only oracles can use. */
+/** The two gRPC servers: a public one for agents and clients, and one only for other oracles. */
 public final class Servers implements AutoCloseable {
-  /** The size limit for messages on the public port. It fits the largest opening, of 1 MiB. */
+  /** The size limit for messages on the public port. It fits a sample with proofs of 1 MiB. */
   static final int INGRESS_BYTES_MAX = 1024 * 1024 + 64 * 1024;
 
   private final Server ingress;
@@ -120,7 +120,7 @@ public final class Servers implements AutoCloseable {
   public record EvidenceServices(
       BindableService disputes, Optional<? extends BindableService> programs) {}
 
-  /** The inference audit services of both ports, whose messages can have {@code bytesMax} bytes. */
+  /** The audit services for the public and the peer port, and their larger message size limit. */
   public record LargeServices(BindableService ingress, BindableService peers, int bytesMax) {
     private void addToIngress(ServerBuilder<?> server, Metrics metrics) {
       server

@@ -62,8 +62,8 @@ final class UnreadableMessageCounter extends ServerStreamTracer.Factory {
       boolean unreadable =
           switch (status.getCode()) {
             case RESOURCE_EXHAUSTED, INTERNAL -> !answered;
-            // The message could not be parsed. Ignore `answered` here: the service may have
-            // responded afterwards, to what it saw as a call without a message.
+            // The message could not be parsed. The flag `answered` is irrelevant here: the service
+            // may still have responded, because it saw a call without a message.
             case UNKNOWN -> status.getCause() instanceof StatusRuntimeException;
             default -> false;
           };

@@ -9,7 +9,7 @@ import network.assay.contracts.service.preflight.Finding;
 /** Compares the oracle's settings with the chain's block time. */
 final class EndpointChecks {
 
-  /** The number of blocks averaged. Timestamps are whole seconds, so fast chains need many. */
+  /** The blocks over which the block time is averaged. Timestamps only have whole seconds. */
   private static final long PACE_BLOCKS = 64;
 
   private EndpointChecks() {}

@@ -165,7 +165,8 @@ final class PeerChecks {
           "ask its operator for the correct address");
     }
     if (answer == Status.Code.NOT_FOUND) {
-      return Finding.good(check, "answers" + at); // Expected: height 0 does not exist.
+      // NOT_FOUND is the expected reply to the probe, which asks for the nonexistent decision 0.
+      return Finding.good(check, "answers" + at);
     }
     return shown.isEmpty()
         ? Finding.look(

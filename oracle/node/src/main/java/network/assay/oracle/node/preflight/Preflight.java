@@ -47,8 +47,8 @@ public final class Preflight {
    * Runs the checks that precede a start. It does not test the RPC provider's limits or the models,
    * and does not connect to the peers, which may be starting too.
    *
-   * @param fileIsNewest whether the operator confirms having sent the transactions that the
-   *     database lacks
+   * @param fileIsNewest true if the operator confirms that the database is current, although it
+   *     lacks some of the key's transactions
    */
   public static List<Finding> beforeStart(OracleConfig config, boolean fileIsNewest) {
     return new Preflight(config, fileIsNewest).run(false);
@@ -163,7 +163,10 @@ public final class Preflight {
     }
   }
 
-  /** Reports an RPC failure, which is fatal if the signing history has not been checked yet. */
+  /**
+   * Reports an RPC failure. It prevents a start unless the database was already compared with the
+   * key's transactions on chain.
+   */
   private Finding interrupted(RuntimeException cause) {
     return found.stream().anyMatch(one -> one.check().equals(SigningHistory.FILE))
         ? Finding.look(

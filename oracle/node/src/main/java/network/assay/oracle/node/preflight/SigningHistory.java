@@ -31,17 +31,17 @@ import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConfig;
 
 /**
- * Checks that the node's database records everything that its key has signed. Each query uses a
- * single RPC endpoint, so that the check also works while another is down.
+ * Checks that the node's database is not missing or outdated, given the key's history on chain.
+ * Each query uses a single RPC endpoint, so that the check also works while another is down.
  */
 public final class SigningHistory {
   static final String FILE = "node's file";
   private static final Logger LOG = LoggerFactory.getLogger(SigningHistory.class);
 
   /**
-   * The signing history in a database.
+   * What a database says about the key's history.
    *
-   * @param hasRun whether a node has started on this database; other commands create empty ones
+   * @param hasRun whether a node has started on this database, which other commands can also create
    * @param nextNonce the key's next nonce, or -1 if the database has none of the key's transactions
    */
   private record Stored(boolean hasRun, long nextNonce) {}
@@ -103,7 +103,7 @@ public final class SigningHistory {
     }
   }
 
-  /** Turns a fatal nonce finding into a warning if the operator sent the transactions. */
+  /** Downgrades a fatal finding to a warning if the operator confirmed the unknown transactions. */
   private Finding unlessConfirmed(Finding found) {
     return sentByOperator && found.stops()
         ? Finding.look(FILE, found.found(), "you confirmed that it is the newest")
@@ -151,7 +151,7 @@ public final class SigningHistory {
     if (new KeyUseMark(contracts, key).exists()) {
       return Optional.of(lost("has run a node, as the chain shows"));
     }
-    // An oracle key that is also the operator's key sends staking transactions before any start.
+    // Transactions prove nothing if this is also the operator's key: it stakes before any start.
     return transactions() > 0 && !contracts.oracleStake().bond(key).operator().equals(key)
         ? Optional.of(unlessConfirmed(lost("has sent transactions")))
         : Optional.empty();

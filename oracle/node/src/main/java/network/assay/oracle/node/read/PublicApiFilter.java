@@ -104,7 +104,7 @@ public final class PublicApiFilter extends HttpFilter
     }
   }
 
-  /** Writes a problem response from a filter. */
+  /** Writes an RFC 9457 error response, for use in servlet filters. */
   public static void refuse(HttpServletResponse response, int status, String reason, String detail)
       throws IOException {
     response.setStatus(status);

@@ -197,14 +197,14 @@ public final class ReadService {
         said.event().getClass().getSimpleName(), place(said.place()), values);
   }
 
-  /** Returns a height's report, or empty if this node has no decision for it. */
+  /** Returns the report with this sequence number, or empty if this node lacks its decision. */
   public Optional<Responses.Report> report(long epoch, long height) {
     return store
         .inTransaction(tx -> CommitteeStore.decision(tx, epoch, height))
         .map(stored -> report(read(stored)));
   }
 
-  /** Returns the reports below the given height, newest first. */
+  /** Returns the reports before the given epoch and sequence number, newest first. */
   public Responses.Reports reports(long epoch, long height, int countMax) {
     List<StoredDecision> stored =
         store.inTransaction(
@@ -216,7 +216,7 @@ public final class ReadService {
     return new Responses.Reports(stored.stream().map(one -> report(read(one))).toList(), next);
   }
 
-  /** Returns the reports above the given height, oldest first. */
+  /** Returns the reports after the given epoch and sequence number, oldest first. */
   List<Responses.Report> after(long epoch, long height, int countMax) {
     return store
         .inTransaction(

@@ -36,7 +36,7 @@ public final class Responses {
     UNSIGNED
   }
 
-  /** One observation: its signer, its attempt, and how it compares with the decision. */
+  /** One oracle's verdict on a job, its attempt number, and how it compares with the decision. */
   public record Observed(Optional<Address> oracle, long attempt, View view) {}
 
   /**
@@ -64,7 +64,6 @@ public final class Responses {
   /** A position on chain. {@code transaction} is empty if this node did not store the hash. */
   public record Place(long block, long atS, String transaction) {}
 
-  /** A contract event about a job. */
   public record Event(String name, Place place, Map<String, Object> values) {}
 
   /**
@@ -87,10 +86,9 @@ public final class Responses {
       Optional<Place> report,
       List<Event> events) {}
 
-  /** One job of a report. */
   public record Entry(String jobId, Verdict verdict, Bytes32 leafHash) {}
 
-  /** The report that the committee decided at one consensus height. */
+  /** A report: the verdicts on which the committee agreed in one consensus decision. */
   public record Report(
       long epoch,
       long height,

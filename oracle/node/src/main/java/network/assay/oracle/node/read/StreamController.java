@@ -25,7 +25,7 @@ public class StreamController {
   private static final int AT_ONCE_MAX = 50;
   private static final long LOOK_MS = 500;
 
-  /** The number of idle polls after which a keep-alive comment is sent, for proxies. */
+  /** After this many idle polls a keep-alive is sent, so that HTTP proxies keep the stream open. */
   private static final int QUIET_LOOKS = 20;
 
   /** The most unmined reports that a stream tracks. Older reports get no "on-chain" event. */
@@ -40,9 +40,9 @@ public class StreamController {
   }
 
   /**
-   * Opens a stream of server-sent events. Each decided height gives a {@code report} event with the
-   * id EPOCH/HEIGHT, and an {@code on-chain} event once its transaction is mined. A client that
-   * reconnects with Last-Event-ID resumes after that report.
+   * Opens a stream of server-sent events. Each consensus decision produces a {@code report} event
+   * with the id EPOCH/HEIGHT, and an {@code on-chain} event once its transaction is mined. A client
+   * that reconnects with Last-Event-ID resumes after that report.
    */
   @Operation(
       summary = "Server-sent events: report for each decided height, and on-chain once it is mined")

@@ -28,13 +28,13 @@ public final class CaseStore {
   }
 
   /**
-   * One job's stored case.
+   * The stored state of one job.
    *
    * @param note why the job is waiting, or why it was dropped
-   * @param attempt the number of the current observation attempt, from 1
+   * @param attempt the number of the current verification attempt, from 1
    * @param verdict this node's own verdict
    * @param leaf the Merkle leaf data of that verdict
-   * @param seq the height at which the committee decided the job
+   * @param seq the sequence number of the committee's decision on the job
    * @param closed whether this node has finished with the job
    */
   public record CaseRow(
@@ -50,13 +50,13 @@ public final class CaseStore {
       @Nullable Long seq,
       boolean closed) {}
 
-  /** The note of a job that the committee has decided. */
+  /** The status text that is stored for a job once the committee has decided it. */
   public static final String DECIDED = "decided";
 
   private static final String COLUMNS =
       "job_id, epoch, phase, note, bundle_hash, attempt, verdict, leaf, findings, seq, closed";
 
-  /** Upserts a job. A null seq keeps last_seq, the height of the job's latest decision. */
+  /** Upserts a job. If seq is null, last_seq keeps the number of the job's latest decision. */
   private static final String PUT =
       "INSERT INTO job("
           + COLUMNS
@@ -91,8 +91,8 @@ public final class CaseStore {
   }
 
   /**
-   * Closes the rows of jobs whose report is on chain. The rows exist, because recording the
-   * decision created any that were missing.
+   * Marks jobs as finished because their report is on chain. An UPDATE suffices, because recording
+   * the decision created any missing rows.
    */
   public static void reported(Connection tx, List<Long> jobIds, long seq, long changedAtS) {
     sql(
@@ -107,14 +107,14 @@ public final class CaseStore {
   }
 
   /**
-   * Marks an outcome's jobs as decided, and creates the rows that are missing.
+   * Marks the jobs of a consensus decision as decided, and creates the rows that are missing.
    *
    * @return this node's own verdict for each job, which is empty if it has none
    */
   public static Map<Long, Optional<PackedVerdict>> decided(
       Connection tx, Outcome outcome, long changedAtS) {
     Map<Long, Optional<PackedVerdict>> own = decideNumbered(tx, outcome, changedAtS);
-    if (own.size() < outcome.entries().size()) { // This node has not seen some jobs on chain yet.
+    if (own.size() < outcome.entries().size()) { // Some jobs have no row number yet.
       outcome.jobIds().forEach(job -> JobNumbers.of(tx, job));
       return decideNumbered(tx, outcome, changedAtS);
     }
@@ -182,7 +182,6 @@ public final class CaseStore {
    * @param missed the jobs that this node verified only after the decision, or never
    */
   public record Judged(long decided, long missed) {
-    /** The share of missed jobs in basis points, or 0 if no job was decided. */
     public long missedBps() {
       return decided == 0 ? 0 : missed * 10_000 / decided;
     }

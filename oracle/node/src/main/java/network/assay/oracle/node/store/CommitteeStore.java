@@ -25,7 +25,7 @@ public final class CommitteeStore {
   private static final String VOTE = "VOTE";
   private static final String SELECT = "SELECT epoch, seq, message, reported FROM decision ";
 
-  /** A height's encoded decision, and whether its report is final on chain. */
+  /** An encoded consensus decision, and whether its report is final on chain. */
   public record StoredDecision(long epoch, long seq, byte[] message, boolean reported) {}
 
   private CommitteeStore() {}
@@ -60,14 +60,14 @@ public final class CommitteeStore {
             outcome.seq(),
             message)
         .update();
-    // A commit certificate is final, so votes up to its height can no longer be contradicted.
+    // The decision is final, so the votes up to its sequence number are not needed any more.
     sql(
             tx, // 'VOTE' must be a literal, not a parameter, or the partial index is not used.
             "DELETE FROM committee_record WHERE epoch=? AND kind='VOTE' AND seq<=?",
             outcome.epoch(),
             outcome.seq())
         .update();
-    // Jobs with a final verdict are never observed again, so their observations can go too.
+    // Also delete this node's observations, except for jobs that only got an interim verdict.
     forgetObservations(
         tx,
         outcome.epoch(),
@@ -78,7 +78,7 @@ public final class CommitteeStore {
             .toList());
   }
 
-  /** Deletes the stored observations of jobs that this node will never observe again. */
+  /** Deletes this node's stored observations (its own verdicts) for the given jobs. */
   public static void forgetObservations(Connection tx, long epoch, List<Long> jobIds) {
     sql(
             tx,
@@ -93,7 +93,7 @@ public final class CommitteeStore {
     return (long) fields.get(1);
   }
 
-  /** Returns the records of open heights and jobs, in the order in which they were written. */
+  /** Returns the epoch's stored consensus state, such as votes, in the order of writing. */
   public static List<Durable> records(Connection tx, long epoch) {
     return sql(tx, "SELECT bytes FROM committee_record WHERE epoch=? ORDER BY ord", epoch)
         .query((row, _) -> DurableCodec.decode(row.getBytes(1)))
@@ -101,8 +101,8 @@ public final class CommitteeStore {
   }
 
   /**
-   * Records that this node signs this report digest at this height, unless a digest is already
-   * recorded. Returns the recorded digest.
+   * Records the one report digest that this node may sign for a sequence number. If a digest is
+   * already recorded, it is kept. Returns the recorded digest.
    */
   public static Bytes32 claim(Connection tx, long epoch, long seq, Bytes32 digest) {
     sql(tx, "INSERT INTO report_claim VALUES(?,?,?) ON CONFLICT DO NOTHING", epoch, seq, digest)
@@ -118,7 +118,7 @@ public final class CommitteeStore {
         .optional();
   }
 
-  /** Stores the peers' observations of a height's jobs, for later inspection. */
+  /** Stores the peers' observations of the jobs in one decision, for later inspection. */
   public static void putSeen(Connection tx, long epoch, long seq, long atS, byte[] observations) {
     if (observations.length > 0) {
       sql(
@@ -132,21 +132,21 @@ public final class CommitteeStore {
     }
   }
 
-  /** Returns the peers' observations of a height, or empty if there are none or they expired. */
+  /** Returns the peers' observations for a decision, or empty if there are none or they expired. */
   public static Optional<byte[]> seen(Connection tx, long epoch, long seq) {
     return sql(tx, "SELECT bytes FROM seen WHERE epoch=? AND seq=?", epoch, seq)
         .query((row, _) -> row.getBytes(1))
         .optional();
   }
 
-  /** Decided heights below the one given, newest first. */
+  /** Returns the decisions before the given epoch and sequence number, newest first. */
   public static List<StoredDecision> decisionsBelow(
       Connection tx, long epoch, long seq, int countMax) {
     return decisions(
         tx, "epoch<? OR (epoch=? AND seq<?) ORDER BY epoch DESC, seq DESC", epoch, seq, countMax);
   }
 
-  /** Decided heights above the one given, oldest first. */
+  /** Returns the decisions after the given epoch and sequence number, oldest first. */
   public static List<StoredDecision> decisionsAbove(
       Connection tx, long epoch, long seq, int countMax) {
     return decisions(
@@ -165,15 +165,15 @@ public final class CommitteeStore {
   }
 
   /**
-   * A summary of this node's signed reports. The epoch and height are those of the newest.
+   * A summary of the reports that this node signed, with the newest report's epoch and height.
    *
-   * @param claims the number of heights whose report this node signed
+   * @param claims the number of reports that this node signed
    */
   public record SignOnceState(long claims, long epoch, long height, long contradictions) {}
 
   /**
-   * Returns the newest signed height and the number of conflicting signatures seen from this node's
-   * own key. Any such conflict means that another process uses the key.
+   * Summarises this node's signed reports and counts the conflicting signatures seen from its own
+   * key. Such a conflict suggests that another process uses the key.
    */
   public static SignOnceState signOnce(Connection tx, Address self) {
     record Newest(long epoch, long seq) {}
@@ -201,14 +201,14 @@ public final class CommitteeStore {
 
   public record Height(long epoch, long seq) {}
 
-  /** Decided heights whose report is not known to be on chain. */
+  /** Returns the epoch and number of each decision whose report is not known to be on chain. */
   public static List<Height> unreported(Connection tx) {
     return sql(tx, "SELECT epoch, seq FROM decision WHERE reported=0 ORDER BY epoch, seq")
         .query((row, _) -> new Height(row.getLong(1), row.getLong(2)))
         .list();
   }
 
-  /** Returns the latest {@code newest} decisions and all unreported ones, oldest first. */
+  /** Returns the last N decisions (N = {@code newest}) and all unreported ones, oldest first. */
   public static List<StoredDecision> toGoOnWith(Connection tx, long epoch, int newest) {
     return sql(
             tx,
@@ -240,7 +240,7 @@ public final class CommitteeStore {
         .optional();
   }
 
-  /** Stores the proof of a member's equivocation permanently. */
+  /** Permanently stores the proof that a member signed two contradictory messages. */
   public static void putEquivocation(
       Connection tx, Address signer, Effect.Evidence evidence, long atS) {
     Statement first = evidence.first();
