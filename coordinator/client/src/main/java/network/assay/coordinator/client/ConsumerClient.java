@@ -35,8 +35,8 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * The consumer's entry point for quoting, ordering and following jobs. Contract addresses come from
- * the consumer's own deployment file, never from the coordinator. A wrong address would only
- * invalidate the signature, and a signed payment can only enter the escrow of its Order.
+ * the consumer's own deployment file, never from the coordinator. If an address is wrong, the
+ * signature is merely invalid. A signed payment can only enter the escrow of its Order.
  */
 public final class ConsumerClient implements AutoCloseable {
   /** Publishing is slow, because the coordinator hashes the whole model file before it responds. */
@@ -121,8 +121,8 @@ public final class ConsumerClient implements AutoCloseable {
       JobRequest asked,
       Address owner) {
     /**
-     * Returns this quote, to be paid from the wallet's credit in the vault. The coordinator opens
-     * such orders in batches.
+     * Returns a copy of this quote that is paid from the wallet's credit (its withdrawable balance)
+     * in the vault. The coordinator opens such orders in batches.
      */
     public Quote fromCredit() {
       if (request.budget().isPresent()) {
@@ -233,7 +233,6 @@ public final class ConsumerClient implements AutoCloseable {
     return new Insurance(this, purchases, store, deployment, signer, rpcUrls);
   }
 
-  /** The ids of an order that the coordinator has accepted. */
   public record Submitted(Bytes32 orderHash, String jobId) {}
 
   /** A signed order. It can be sent repeatedly, because the coordinator accepts it only once. */
@@ -335,7 +334,7 @@ public final class ConsumerClient implements AutoCloseable {
   /**
    * Waits for an order's verified result, and reports when its work moves to another device.
    *
-   * @param said receives a message when the work is ordered elsewhere, or cannot be
+   * @param said receives a message when the work is ordered from another device, or that fails
    */
   public JobStatus awaitResult(
       String id, Duration limit, Consumer<JobStatus> progress, Consumer<String> said) {
@@ -347,7 +346,7 @@ public final class ConsumerClient implements AutoCloseable {
     return store.work(orderHash).size() > 1;
   }
 
-  /** Returns the other orders for the same work that still have funds in escrow. */
+  /** Returns the other orders for this work (retries on other devices) with funds in escrow. */
   public List<String> othersAtWork(String orderHash) {
     return isMoved(orderHash)
         ? account(orderHash).orders().stream()
@@ -378,8 +377,6 @@ public final class ConsumerClient implements AutoCloseable {
   /**
    * Checks and stores a result as {@link #accept} does, but signs nothing, so the provider is not
    * paid.
-   *
-   * @param jobId the attempt's job id
    */
   public DecryptedResult delivered(String orderHash, String jobId) {
     return results.delivered(orderHash, jobId);
@@ -466,8 +463,8 @@ public final class ConsumerClient implements AutoCloseable {
   }
 
   /**
-   * Watches an order for {@link #returningChange}. The order's unspent funds are withdrawn if their
-   * amount is known by the time this client closes.
+   * Registers an order for the automatic refund that {@link #returningChange} enables. Its unspent
+   * funds are withdrawn if their amount is known by the time this client closes.
    */
   public void expectChange(Bytes32 orderHash) {
     returns.watch(orderHash.hex());

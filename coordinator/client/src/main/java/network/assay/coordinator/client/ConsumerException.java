@@ -22,7 +22,6 @@ public final class ConsumerException extends RuntimeException {
     this.reason = reason;
   }
 
-  /** Creates the exception for a user's file that cannot be read. */
   public static ConsumerException unreadable(Path file, IOException e) {
     // The message of a NoSuchFileException is only the file's name.
     String why = e instanceof NoSuchFileException ? "there is no such file" : e.getMessage();

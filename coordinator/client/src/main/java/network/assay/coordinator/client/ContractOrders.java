@@ -119,7 +119,6 @@ public final class ContractOrders {
     return new ConsumerClient.Submitted(orderHash, answer.path("jobId").asString(""));
   }
 
-  /** Returns the callback gas after checking that it fits in 32 unsigned bits. */
   public static long gas(long wanted) {
     if (BigInteger.valueOf(wanted).bitLength() > 32 || wanted < 0) {
       throw new ConsumerException(

@@ -152,7 +152,6 @@ public final class CoordinatorApi implements AutoCloseable {
     }
   }
 
-  /** Receives one event, and returns false to stop reading. */
   @FunctionalInterface
   interface EventSink {
     boolean heard(String name, String id, JsonNode data);

@@ -98,7 +98,10 @@ public record DecryptedResult(
     return new DecryptedResult(jobId, plaintext, embeddings, container, Optional.of(folder), exact);
   }
 
-  /** Builds the result's Acceptance. For a metered job, it also accepts the reported run time. */
+  /**
+   * Builds the Acceptance, the message that the consumer signs to approve this result. For a
+   * metered job, it also approves the reported run time.
+   */
   Acceptance acceptance(byte[] blob) {
     return Acceptance.of(
         jobId,

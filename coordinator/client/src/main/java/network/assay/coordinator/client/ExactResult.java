@@ -21,7 +21,8 @@ import network.assay.oracle.verify.training.TrainingInput;
  *
  * @param kind MATRIX or TRAINING
  */
-@SuppressWarnings("ArrayRecordComponent") // instances are never compared
+// Array components are safe: instances are never compared.
+@SuppressWarnings("ArrayRecordComponent")
 public record ExactResult(Workload kind, byte[] input, byte[] plaintext) {
 
   /** Parses the result of a MATRIX job. */

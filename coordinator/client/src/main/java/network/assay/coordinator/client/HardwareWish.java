@@ -7,10 +7,11 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Requirements for the hardware that a device reports. They are not part of the signed Order, so
- * the coordinator is trusted to apply them. Only a verification grade proves hardware.
+ * the coordinator is trusted to apply them. The reported hardware is unproven unless the job's
+ * verification grade checks it.
  *
  * @param gpuModels the allowed GPU models; empty for any
- * @param cards the number of whole GPUs on one device; 0 for a share of one, or none
+ * @param cards the number of whole GPUs on one device; 0 if the job needs part of a GPU or no GPU
  * @param vramMinBytes per GPU; 0 for any
  * @param vramMaxBytes per GPU; Long.MAX_VALUE for any
  * @param computeCapabilityMin as in "8.9"; empty for any
@@ -100,7 +101,6 @@ public record HardwareWish(
         OwnerWish.ANY);
   }
 
-  /** Returns a copy that excludes these devices. */
   public HardwareWish avoiding(List<Address> devices) {
     return new HardwareWish(
         gpuModels,

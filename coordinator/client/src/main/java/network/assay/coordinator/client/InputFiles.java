@@ -31,7 +31,7 @@ import network.assay.contracts.protocol.content.ContentHasher;
 public record InputFiles(FilePackage.Input input, Map<Bytes32, Large> large) {
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  /** The overhead of each file besides its path: its length fields, or its reference. */
+  /** Bytes counted for each file besides its path: length fields and a large-file reference. */
   private static final int HEAD_BYTES = 2 + 4 + 104;
 
   /** Bytes of the input that are reserved for encryption overhead and an audit's random padding. */
@@ -135,7 +135,6 @@ public record InputFiles(FilePackage.Input input, Map<Bytes32, Large> large) {
     }
   }
 
-  /** Computes the content root of the remaining bytes of a stream. */
   static Bytes32 rootOf(InputStream in) throws IOException {
     ContentHasher hasher = new ContentHasher();
     long _ = in.transferTo(hasher);

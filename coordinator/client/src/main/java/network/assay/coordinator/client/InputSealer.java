@@ -127,7 +127,7 @@ final class InputSealer {
       return api.bytes(path, EvidenceBundle.ATTESTATION_BYTES_MAX).orElse(new byte[0]);
     } catch (ConsumerException e) {
       if (e.reason().equals("UNKNOWN_INPUT_KEY")) {
-        return new byte[0]; // the key has just been rotated
+        return new byte[0]; // No evidence: the device has probably just replaced its key.
       }
       throw e;
     }

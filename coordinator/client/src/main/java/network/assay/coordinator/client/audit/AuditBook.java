@@ -19,12 +19,11 @@ import network.assay.oracle.verify.replica.Canaries;
  * One consumer's audit history: its test results for each provider, and their cost. A task ({@code
  * Work}) is a program with one input, and an answer is the hash of a provider's result.
  *
- * <p>The majority answer is recomputed on each query. So if two colluding providers agreed on a
- * wrong answer, an honest provider that was excluded for differing is readmitted once as many
- * providers have given the correct answer.
+ * <p>The majority answer is recomputed on each query, so an exclusion can be reversed. A provider
+ * that two colluding providers outvoted is readmitted once their answer loses the majority.
  */
 final class AuditBook {
-  /** The most tasks kept, with up to 64 MiB of inputs. Evicted tasks leave only their counts. */
+  /** The most tasks kept (up to 64 MiB of inputs). Eviction keeps only pass and fail counts. */
   static final int WORKS_MAX = 256;
 
   private final Map<Bytes32, Work> works = new LinkedHashMap<>();
@@ -81,7 +80,6 @@ final class AuditBook {
     return new Standing(right ? 1 : 0, right ? 0 : 1, 0, BigInteger.ZERO);
   }
 
-  /** Returns every provider that was given a task or was paid. */
   Set<Address> owners() {
     Set<Address> out = new TreeSet<>(counted.keySet());
     works.values().forEach(work -> out.addAll(work.asked()));
@@ -112,7 +110,6 @@ final class AuditBook {
     return pool.next(owner, seed, AuditRate.PPM);
   }
 
-  /** Returns a task's majority answer, or empty if there is none or the task was evicted. */
   Optional<Bytes32> agreed(Bytes32 work) {
     return Optional.ofNullable(works.get(work)).flatMap(Work::agreed);
   }
@@ -154,12 +151,10 @@ final class AuditBook {
     testsPaid = testsPaid.add(price);
   }
 
-  /** Releases a reservation that was not spent on a test. */
   void takeBack(BigInteger price) {
     testsPaid = testsPaid.subtract(price).max(BigInteger.ZERO);
   }
 
-  /** Returns the providers, the highest paid first. */
   List<Address> byPay() {
     List<Address> out = new ArrayList<>(owners());
     out.sort((a, b) -> standing(b).paid().compareTo(standing(a).paid()));

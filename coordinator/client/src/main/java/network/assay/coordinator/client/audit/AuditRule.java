@@ -24,7 +24,9 @@ public record AuditRule(int sharePercent) {
   /** The least probability of a correct answer at which a provider's jobs may go untested. */
   static final double SURE = 0.95;
 
-  /** The budget includes an advance for this many jobs, because no provider is trusted at first. */
+  /**
+   * The test budget starts as if this many jobs had been paid, as all providers begin untrusted.
+   */
   private static final int JOBS_AHEAD = 100;
 
   private static final int SHARE_PERCENT_MAX = 100;
@@ -60,7 +62,7 @@ public record AuditRule(int sharePercent) {
   /** Skip the provider, because it is untrusted and the test budget is spent. */
   record PassOver() implements Step {}
 
-  /** Whether a provider is trusted enough at this price that only a sample of jobs is tested. */
+  /** Whether a provider is trusted at this price, so that only a sample of its jobs is tested. */
   boolean covers(Standing owner, BigInteger price) {
     return !owner.isExcluded()
         && owner.credibility() >= SURE
@@ -78,7 +80,7 @@ public record AuditRule(int sharePercent) {
         : AuditRate.PPM;
   }
 
-  /** Returns the remaining test budget, which can be negative if the share was reduced. */
+  /** Returns the remaining test budget. It can be negative if {@code sharePercent} was lowered. */
   BigInteger left(AuditBook book, BigInteger price) {
     return book.jobsPaid()
         .add(price.multiply(BigInteger.valueOf(JOBS_AHEAD)))

@@ -105,7 +105,7 @@ public final class AuditedJobs {
     file.keepInput(task.work(), task.input());
   }
 
-  /** Returns a receipt's provider, by looking up its offer in the job specification's offers. */
+  /** Finds a receipt's provider: the one listed with the receipt's offer in the specification. */
   private static Optional<Address> owner(Receipt receipt) {
     Receipt.Authenticated part = receipt.authenticated();
     Bytes32 offer =
@@ -127,11 +127,7 @@ public final class AuditedJobs {
    */
   public record Known(Address owner, Standing standing, int testedPpm) {}
 
-  /**
-   * A summary of the audit history.
-   *
-   * @param jobsPaid in token base units, like testsPaid
-   */
+  /** A summary of the audit history. Both amounts are in token base units. */
   public record Summary(BigInteger jobsPaid, BigInteger testsPaid, List<Known> owners) {
     public Summary {
       owners = List.copyOf(owners);

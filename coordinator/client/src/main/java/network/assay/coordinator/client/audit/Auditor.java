@@ -20,7 +20,7 @@ import network.assay.coordinator.client.audit.Market.Ordered;
  * paid, and gets no further orders from this consumer.
  */
 final class Auditor {
-  /** The most iterations, such as tests and failed orders, before a job is abandoned. */
+  /** The most attempts, counting tests and failed orders, before a job is abandoned. */
   private static final int TURNS_MAX = 24;
 
   /** After this many providers deliver no result, the program is assumed to be at fault. */
@@ -84,7 +84,7 @@ final class Auditor {
         }
         case AuditRule.Test test -> {
           if (test(task, owner, test.canary().specHash())) {
-            continue; // the provider cannot tell whether its next order is the job or a test
+            continue; // Decide again, so the provider cannot tell if its next order is a test.
           }
         }
         case AuditRule.PassOver _ -> isShort = true;
@@ -192,7 +192,7 @@ final class Auditor {
   /**
    * Pays the providers that gave the majority answer, and rejects the others.
    *
-   * @param paid how many of the first results are paid already
+   * @param paid the number of results, from the start of the list, that are already paid
    */
   private Optional<Delivered> settle(Bench bench, List<Delivered> results, int paid) {
     Optional<Bytes32> agreed = bench.agreed();
@@ -215,7 +215,7 @@ final class Auditor {
     return right;
   }
 
-  /** Moves one result's price from the cost of tests to the cost of jobs. */
+  /** Counts this result's price as the cost of the real job, instead of as the cost of a test. */
   private void isTheJob(Delivered result) {
     file.change(book -> {
       book.takeBack(result.ordered().price());

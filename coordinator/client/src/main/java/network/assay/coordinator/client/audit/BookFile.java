@@ -39,7 +39,6 @@ final class BookFile {
     this.folder = orders.resolve("audit");
   }
 
-  /** Reads the history, or returns an empty one if the file does not exist yet. */
   AuditBook read() {
     Path file = folder.resolve("book.json");
     try {

@@ -57,8 +57,8 @@ final class ClientMarket implements Market {
   }
 
   /**
-   * Requests a quote. If no offer matches, returns empty when the audit has restricted the
-   * providers, and throws when the consumer's own request has no match.
+   * Requests a quote from the given providers. If no offer matches, it returns empty, unless {@code
+   * owners} is the consumer's own unchanged filter, in which case it throws.
    */
   private Optional<ConsumerClient.Quote> quote(JobRequest request, OwnerWish owners) {
     try {

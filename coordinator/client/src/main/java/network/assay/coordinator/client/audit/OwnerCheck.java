@@ -12,7 +12,6 @@ import network.assay.coordinator.client.ConsumerException;
 /** Checks that a device belongs to the provider that the coordinator reports. */
 @FunctionalInterface
 public interface OwnerCheck {
-  /** Trusts the coordinator without a check. */
   OwnerCheck NONE = (device, owner) -> {};
 
   /** Throws a ConsumerException (WRONG_OWNER) unless the device belongs to this provider. */

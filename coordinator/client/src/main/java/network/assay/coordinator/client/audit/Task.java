@@ -32,7 +32,7 @@ final class Task {
   }
 
   /**
-   * Creates a task from a request whose results can be compared.
+   * Creates a task from a request for a fixed-price container, whose results can be compared.
    *
    * @throws ConsumerException AUDIT_NEEDS_CONTAINER for any other request, or AUDIT_SECRETS
    */
@@ -54,7 +54,7 @@ final class Task {
           "--audit stores inputs and sends them to other providers later, so it cannot be combined"
               + " with --secret, --registry-login or a sealed variable. --public-env NAME publishes a credential.");
     }
-    // An unsealed input adds "" to the hash, so that hashes in stored histories stay valid.
+    // An unencrypted input contributes "" to the hash, so that stored hashes stay valid.
     String seal =
         request.seal().map(wish -> wish.rules().isPresent() ? "attested" : "device").orElse("");
     byte[] seen =
@@ -96,6 +96,6 @@ final class Task {
   JobRequest with(byte[] input) {
     return request
         .withInput(SaltedInput.of(input, Seeds.RANDOM))
-        .inAllAtMost(BigInteger.ZERO); // if a device dies, the auditor picks the next provider
+        .inAllAtMost(BigInteger.ZERO); // No automatic reorder: the auditor picks the next provider.
   }
 }

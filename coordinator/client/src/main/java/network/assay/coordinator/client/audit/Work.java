@@ -14,7 +14,7 @@ import network.assay.contracts.protocol.Bytes32;
  * A program and input that are used to compare providers, with the answers received.
  *
  * @param id the hash of the program and the input
- * @param kind the hash of the program alone; jobs of one kind look alike from outside
+ * @param kind the hash of the program without its input
  * @param asked the providers that were given this work, whether or not they answered
  * @param answers the hash of each provider's result files
  */
