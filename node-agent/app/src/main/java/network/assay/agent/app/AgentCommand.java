@@ -52,7 +52,7 @@ import tools.jackson.databind.json.JsonMapper;
 public final class AgentCommand {
   static final String DEFAULT_CONFIG = "assay-agent/agent.json";
 
-  /** How long running requests may take before a restart. Short, as nothing is sold meanwhile. */
+  /** How long a restart waits for running requests. It is short, since new work is refused. */
   private static final Duration RESTART_DRAIN = Duration.ofSeconds(30);
 
   /** The exit code that asks systemd for a restart: EX_TEMPFAIL of sysexits.h. */
@@ -70,8 +70,8 @@ public final class AgentCommand {
   }
 
   /**
-   * Prints an error that the provider can fix as one sentence. Other exceptions are bugs, and are
-   * rethrown to show their stack trace.
+   * Prints a one-line message for an error that the provider can fix. Other exceptions are bugs,
+   * and are rethrown to show their stack trace.
    */
   private static int sentence(Exception e, CommandLine command, CommandLine.ParseResult parsed)
       throws Exception {
@@ -91,7 +91,7 @@ public final class AgentCommand {
         .setLogLevel(RpcEndpoints.class.getName(), LogLevel.ERROR);
     PrintWriter out = new PrintWriter(System.out, true, UTF_8);
     if (args.length > 1 && args[1].equals("check")) {
-      // The sandbox and the engines log to standard output, which must hold only the results.
+      // Send the sandbox's and engines' logs to stderr, so that stdout has only the results.
       System.setOut(System.err);
     }
     if (!List.of(args).contains("up")) {
@@ -158,7 +158,6 @@ public final class AgentCommand {
     }
   }
 
-  /** The parent of the {@code assay agent} subcommands. */
   @Command(
       name = "agent",
       description = "Run and manage a node agent, which sells this machine's compute.",
@@ -195,7 +194,6 @@ public final class AgentCommand {
     }
   }
 
-  /** Runs the agent until it is stopped. */
   @Command(
       name = "up",
       description = "Run the agent until it is stopped.",
@@ -215,14 +213,16 @@ public final class AgentCommand {
       startLogging();
       Supplier<Set<String>> cdi =
           loaded.settings().containers().isPresent() ? Up::cdiGpus : Set::of;
-      // GPUs are assigned at start, so a new GPU needs a restart. Jobs and rentals survive it.
+      // Restart when a new GPU appears, because GPUs are assigned only at start. Jobs and rentals
+      // survive the restart.
       while (true) {
         try (DriverWatch watch = DriverWatch.start(cdi)) {
           if (!run(loaded, watch)) {
             return 0;
           }
         }
-        // Under systemd, exit instead: a new process loads current drivers and reruns ExecStartPre.
+        // Under systemd, exit and let systemd restart the agent. The new process loads the current
+        // drivers, and ExecStartPre runs again.
         if (Long.toString(ProcessHandle.current().pid())
             .equals(System.getenv("SYSTEMD_EXEC_PID"))) {
           return RESTART_STATUS;
@@ -252,7 +252,6 @@ public final class AgentCommand {
     }
   }
 
-  /** Prints the status of a running agent. */
   @Command(
       name = "status",
       description = "Show the running agent's jobs, models, earnings and problems.",

@@ -89,7 +89,7 @@ import org.springframework.util.function.SingletonSupplier;
 class AgentConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(AgentConfiguration.class);
 
-  /** Lets the caller wrap or replace the ports. */
+  /** Lets the code that starts the agent wrap or replace its external dependencies. */
   @FunctionalInterface
   interface PortsWrapper {
     Ports wrap(Ports ports);
@@ -99,7 +99,7 @@ class AgentConfiguration {
   interface GpuSource {
     Gpu open();
 
-    /** Why a GPU of this machine is not in use. */
+    /** Returns why one of this machine's GPUs is unusable, or empty if no problem is known. */
     default Optional<String> problem() {
       return Optional.empty();
     }
@@ -350,7 +350,10 @@ class AgentConfiguration {
         });
   }
 
-  /** The multiplier has its own engine, so jobs and challenges never compete for its memory. */
+  /**
+   * Creates the matrix multiplier for jobs. It gets its own engine, so that jobs and GPU challenges
+   * do not compete for one engine's memory.
+   */
   @Bean
   @Nullable EngineMultiplier multiplier(AgentSettings settings) {
     if (!settings.offer().exactWork()) {
@@ -429,7 +432,10 @@ class AgentConfiguration {
         () -> challenges.map(ChallengeLoop::standing).orElse("challenges are not answered"));
   }
 
-  /** Starts serving sessions. It depends on {@code AgentService}, which registers the device. */
+  /**
+   * Starts serving sessions. The {@code AgentService} parameter makes Spring register the device
+   * first.
+   */
   @Bean
   @Nullable SessionLoop sessions(
       LoadedAgent config,

@@ -121,7 +121,7 @@ final class AgentContainers {
    * The settings for rentals.
    *
    * @param store the coordinator's URL, where volumes are kept
-   * @param reserveS reserves enough stake for this many seconds of rent, for paying consumers only
+   * @param reserveS the seconds of rent for which stake is kept free for consumers that already pay
    * @param outageS how long a rental may run unpaid while the coordinator is unreachable
    * @param interruptible whether idle capacity is rented at half price until a full-price job needs
    *     it
@@ -221,7 +221,7 @@ final class AgentContainers {
       return Sandboxes.byName(choice.engine(), home, egress);
     }
     Sandbox pods = Sandboxes.kubernetes(home, choice.kubernetes().get(), cards, egress);
-    // Offers announce these limits, so the node must be able to meet them.
+    // Offers advertise these limits, so the Kubernetes node must be able to run such a pod.
     Optional<String> refusal = pods.refusal(largest(choice.most()));
     if (refusal.isPresent()) {
       throw new ConfigProblem("containers.most: " + refusal.get());
@@ -229,7 +229,7 @@ final class AgentContainers {
     return pods;
   }
 
-  /** Shrinks the pool to the number of GPUs that one pod can get, since offers state its size. */
+  /** Shrinks the pool to the number of GPUs that one pod can get, so offers do not claim more. */
   private static GpuPool schedulable(GpuPool pool, Sandbox pods, ContainerLimits most) {
     List<GpuPool.Card> cards = pool.cards();
     while (!cards.isEmpty()) {

@@ -26,7 +26,7 @@ interface AgentControl {
    * @param offerHash its EIP-712 digest
    * @param unit what the price buys: "job" or "second"
    * @param price the price in base units
-   * @param volumeMax the limit on the device's cumulative volume
+   * @param volumeMax the limit on the total price of all of the device's jobs
    * @param expiry the expiry in chain time
    * @param nonce increases with each offer
    */

@@ -42,10 +42,9 @@ public final class AgentNode implements AutoCloseable {
   }
 
   /**
-   * Starts an agent whose ports the caller has wrapped or replaced, such as the runtime or the
-   * acceptance policy.
+   * Starts an agent with wrapped or replaced dependencies, such as the workload runtime.
    *
-   * @param ports receives the real ports and returns the ones to use
+   * @param ports receives the real dependencies and returns the ones to use
    */
   public static AgentNode start(LoadedAgent config, UnaryOperator<Ports> ports) {
     return start(config, ports, AgentNode::openEngine);

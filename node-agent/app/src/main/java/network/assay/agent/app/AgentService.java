@@ -173,7 +173,7 @@ final class AgentService implements AgentControl, AutoCloseable {
     return ports.containers().map(Containers::availability).orElse(Availability.FULL);
   }
 
-  /** Returns the capabilities for the per-second offer, which covers only containers. */
+  /** Returns the capabilities to advertise in the per-second offer, which sells only containers. */
   private static List<Bytes32> containerCapabilities(Ports ports) {
     return ports
         .capabilities()
@@ -319,7 +319,7 @@ final class AgentService implements AgentControl, AutoCloseable {
         : gate.obstacle().orElseGet(loop::trouble);
   }
 
-  /** Lists all problems, including failed self-tests and GPUs that block only some offers. */
+  /** Lists all problems, including failed self-tests and GPU faults that stop only some offers. */
   private String troubleAndFailures() {
     return Stream.concat(
             Stream.of(trouble(), driverProblem.get().orElse(""), gpus.faults().summary()),
@@ -351,9 +351,9 @@ final class AgentService implements AgentControl, AutoCloseable {
   }
 
   /**
-   * Reports an agent without offers as degraded, so that the provider notices.
+   * Returns the agent's health, which is degraded if there is a problem or no active offer.
    *
-   * @param sellsAsWanted whether the offers are active, or none is expected
+   * @param sellsAsWanted true if the offers are active, or the agent is not meant to have any
    */
   static HealthReading health(
       String trouble, boolean sellsAsWanted, String offerTrouble, int unfinished) {

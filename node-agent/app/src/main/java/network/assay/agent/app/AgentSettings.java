@@ -95,7 +95,8 @@ public record AgentSettings(
    * @param priceMaxPercent how far load may raise {@code pricePerSecond}; 100 keeps it fixed
    * @param pricePerRequest the price of a request in a session; absent to serve no sessions
    * @param exactWork whether to sell integer matrix products and the training of small networks
-   * @param trustConsumers true if absent, as in the first release; {@code agent init} writes false
+   * @param trustConsumers whether to run containers that are paid only if the consumer accepts the
+   *     result. The default is true for compatibility, but {@code agent init} writes false.
    */
   public record OfferSettings(
       BigInteger price,

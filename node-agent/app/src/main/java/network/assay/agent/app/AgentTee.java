@@ -118,7 +118,7 @@ public final class AgentTee {
   private AgentTee() {}
 
   /**
-   * Opens the TEE and, except on dstack, requests a test report before ATTESTED is offered.
+   * Opens the TEE and, except on dstack, tests it by requesting an attestation report.
    *
    * @throws ConfigProblem with the reason in one sentence
    */
@@ -178,7 +178,7 @@ public final class AgentTee {
       all.add(Companion.gpus(reports));
     }
     choice.eventLog().map(BootLog::of).ifPresent(all::add);
-    // On Azure the TPM's quote is part of the host's own evidence.
+    // On Azure, the host's evidence already includes the TPM quote, so do not add it again.
     if (choice.tpm().isPresent() && !choice.kind().equals(AZURE)) {
       all.add(tpm(choice.tpm().get()));
     }
@@ -248,7 +248,7 @@ public final class AgentTee {
     }
   }
 
-  /** Reads the collateral that is valid at that time, and keeps the newest item for each key. */
+  /** Reads the collateral valid at {@code at}, keeping the newest item for each lookup key. */
   static List<Collateral.Item> collateral(Path path, Instant at) throws PortException {
     List<Collateral.Item> latest;
     try {
@@ -277,14 +277,17 @@ public final class AgentTee {
     return latest.values().stream().map(AgentTee::forVerifier).toList();
   }
 
-  /** Keys an NVIDIA RIM by its version, which is how verifiers look up imported RIMs. */
+  /**
+   * Converts an item for the verifiers, which look up an NVIDIA reference manifest (RIM) by
+   * version.
+   */
   private static Collateral.Item forVerifier(CollateralItem item) {
     if (item.kind() == Collateral.Kind.NVIDIA_RIM) {
       try {
         String version = Rim.parse(item.raw()).version().toLowerCase(Locale.ROOT);
         return item.as(item.kind(), Rim.BY_VERSION + version).forVerifier();
       } catch (AttestException unreadable) {
-        // Keep the original key. Oracles cannot parse this RIM either, and report it as missing.
+        // Keep the original lookup key. Oracles cannot parse this RIM, and report it as missing.
       }
     }
     return item.forVerifier();

@@ -56,14 +56,14 @@ public record CardLine(
     return lines;
   }
 
-  /** Appends the reason if this GPU is withheld from containers. */
+  /** Returns a copy whose health text says why containers cannot use this GPU, if they cannot. */
   CardLine with(Availability availability) {
     String note =
         availability.withheld(uuid).map(why -> "; not offered for containers: " + why).orElse("");
     return new CardLine(uuid, name, memoryBytes, cdi, health + note);
   }
 
-  /** Appends the reason if this GPU is reserved for models instead of new containers. */
+  /** Returns a copy whose health text says why this GPU is reserved for models, if it is. */
   CardLine with(SharedCards shared) {
     if (!shared.isInBetterUse(uuid)) {
       return this;

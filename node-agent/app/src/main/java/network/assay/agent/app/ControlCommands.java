@@ -87,8 +87,8 @@ final class ControlCommands {
     }
 
     /**
-     * Like {@code ask}, but throws on an HTTP error. A 404 means an agent of release 0.4.0 or
-     * older.
+     * Sends a GET request to the agent and returns the body. Throws on an HTTP error, and reports a
+     * 404 as an outdated agent (release 0.4.0 or older).
      */
     String askNew(String path) throws IOException {
       BoundedHttp.Answer answer = answer(request(path).build());
@@ -153,7 +153,6 @@ final class ControlCommands {
     }
   }
 
-  /** Tells a running agent to take no more jobs. */
   @Command(
       name = "drain",
       description = "Withdraw a running agent's offers. It finishes its jobs and accepts no more.",
@@ -223,7 +222,6 @@ final class ControlCommands {
     }
   }
 
-  /** Shows or clears a running agent's GPU faults. */
   @Command(
       name = "faults",
       description = "Show the faults that keep a running agent's GPUs withdrawn.",
@@ -264,7 +262,6 @@ final class ControlCommands {
     }
   }
 
-  /** Shows what a running agent offers. */
   @Command(
       name = "offers",
       description = "Show a running agent's current offers.",

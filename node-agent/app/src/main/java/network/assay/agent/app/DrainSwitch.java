@@ -38,7 +38,6 @@ final class DrainSwitch {
     }
   }
 
-  /** Starts draining, and records when the running rentals must end. */
   void endRentalsAt(Instant end) {
     set(true);
     try {

@@ -12,7 +12,7 @@ import network.assay.agent.execute.Phase;
  * Why an agent earns nothing right now, and what it waits for.
  *
  * @param because the reason as a sentence; empty while the agent is working
- * @param waitsFor the pending events that need no action, one sentence each
+ * @param waitsFor what the agent is waiting for, such as a challenge window, one sentence each
  */
 public record Idleness(String because, List<String> waitsFor) {
   public Idleness {

@@ -18,17 +18,20 @@ import network.assay.contracts.client.send.TxOutcome;
 import network.assay.contracts.protocol.Address;
 
 /**
- * Sends a transaction and waits for it. A purpose, such as "accept/17", may need several attempts.
- * A pending attempt, even one from before a restart, is awaited before a new one starts.
+ * Sends transactions and waits until they are mined. Each has a purpose, a name such as "accept/17"
+ * that its retries share. A retry starts only when no earlier attempt is pending, even one from
+ * before a restart.
  */
 public final class ChainTransactions {
-  /** The most attempts for one purpose. Beyond that, retrying is assumed not to help. */
   private static final int TRIES_MAX = 10_000;
 
   private final TransactionSender sender;
   private final Duration timeout;
 
-  /** Creates a sender that waits up to {@code timeout}. A transaction may still be mined later. */
+  /**
+   * Creates a sender that waits up to {@code timeout} for each transaction. A transaction that
+   * times out may still be mined.
+   */
   public ChainTransactions(TransactionSender sender, Duration timeout) {
     this.sender = sender;
     this.timeout = timeout;

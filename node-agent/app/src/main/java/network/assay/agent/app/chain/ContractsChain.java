@@ -108,7 +108,7 @@ public final class ContractsChain implements Chain {
     return rpc.heads().isFast() ? waitingPauseS : 0;
   }
 
-  /** Estimates the block interval from past blocks, so that margins are right after a restart. */
+  /** Estimates the block interval from past blocks. Deadline margins depend on this interval. */
   private void readPace() {
     try {
       pace.set(rpc.read("the block interval", RpcNode::pace));
@@ -125,8 +125,8 @@ public final class ContractsChain implements Chain {
   @Override
   public ChainFacts facts(Ticket ticket) throws PortException {
     ChainFacts facts = readFacts(ticket);
-    // Read again before the evidence is dropped. A FRAUD verdict that arrives between the two
-    // contract calls of one reading would look like released stake.
+    // If the stake looks released, read again, because the agent would then delete the evidence.
+    // One read takes two contract calls, and a FRAUD verdict between them looks like a release.
     boolean released = facts.state() == JobState.REFUNDED && facts.liableUntilS() == 0;
     return released ? readFacts(ticket) : facts;
   }
@@ -165,7 +165,7 @@ public final class ContractsChain implements Chain {
     return bound.contains(jobId);
   }
 
-  /** Builds an assigned job's record from the signed order and offer, and the device's index. */
+  /** Builds the job's on-chain record from the order, the offer and the device's registry index. */
   private JobCard card(Ticket ticket) {
     return new JobCard(
         JobCard.termsOf(ticket.orderHash(), ticket.offerHash()),
@@ -306,9 +306,7 @@ public final class ContractsChain implements Chain {
             .isPresent());
   }
 
-  /**
-   * Claims the pay of all jobs in one transaction. A concurrent caller then has nothing to claim.
-   */
+  /** Claims the pay of all jobs in one transaction. Synchronized, to avoid a duplicate claim. */
   @Override
   public synchronized void claim() throws PortException, InterruptedException {
     if (!read(() -> contracts.settlement().claimable(provider)).isZero()) {
@@ -340,8 +338,9 @@ public final class ContractsChain implements Chain {
   }
 
   /**
-   * Finds the disputed verdict. It first tries the usual one, which pays for our result, because a
-   * log search can fail and an unanswered demand costs stake.
+   * Returns the verdict under dispute. It first checks whether that is the usual verdict, which
+   * pays for this device's result. Only then does it search the event logs, because that search can
+   * fail, and the provider loses stake if it cannot answer the dispute.
    */
   private JobOutcome disputedOutcome(Ticket ticket, WorkCommit commit) {
     Bytes32 result = PackedVerdict.resultHash(commit.ciphertextRoot(), commit.plaintextRoot());

@@ -111,13 +111,13 @@ final class MeteredChain {
   }
 
   /**
-   * Abandons a job without a result: stops it now, and closes it once it can no longer be reported.
-   * Call this repeatedly until the job is over.
+   * Abandons a job without a result. The job is stopped first, and closed after the deadline for
+   * its verdict. Call this repeatedly until the job is closed.
    */
   void giveUp(Ticket ticket, JobCard card, long nowS) throws PortException, InterruptedException {
     long jobId = ticket.jobId();
     RateFacts job = lastRead(jobId);
-    // Only the provider's own key can stop a job. Without it, the job closes at its deadline.
+    // The agent needs the provider's key to stop a job. Otherwise the job closes at its deadline.
     if (nowS <= job.runUntil() && !job.stopping() && transactions.sendsAs(provider)) {
       stop(jobId, card);
     } else {

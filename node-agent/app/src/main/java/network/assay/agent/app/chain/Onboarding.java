@@ -83,8 +83,9 @@ public final class Onboarding {
   }
 
   /**
-   * Tops the stake up to {@code want} for a new device, or if the operator has raised that setting.
-   * Stake that was unbonded or slashed is never replaced. Call this before {@link #register}.
+   * Tops the stake up to {@code want} for a new device, or if the provider has raised the stake
+   * setting. A restart alone does not replace unbonded or slashed stake. Call this before {@link
+   * #register}.
    *
    * @throws PortException if the account has too few tokens
    */
@@ -123,7 +124,7 @@ public final class Onboarding {
     return provider;
   }
 
-  /** Refuses an action that needs the provider's key while that is kept offline. */
+  /** Throws if the agent does not have the provider's key, which the given action needs. */
   public void requireOwner(String action, String option) throws PortException {
     if (!transactions.sendsAs(provider)) {
       throw new PortException(

@@ -65,7 +65,7 @@ public final class ChallengeAnswer implements AutoCloseable {
     T to(ReceivedChallenge oracle) throws PortException;
   }
 
-  /** Calls all oracles in parallel, so that a slow one does not use up another's time limit. */
+  /** Calls all oracles in parallel, so that one slow oracle does not delay the others. */
   private <T> List<T> each(List<ReceivedChallenge> oracles, Call<T> call)
       throws PortException, InterruptedException {
     List<Callable<T>> tasks = new ArrayList<>();
@@ -82,10 +82,9 @@ public final class ChallengeAnswer implements AutoCloseable {
   }
 
   /**
-   * Answers a challenge.
+   * Answers a challenge, and returns the oracles' results.
    *
-   * @param quorum 2f+1 oracles that began the same challenge
-   * @return the oracles' results, and whether they confirm this device's class
+   * @param quorum the challenge as received from each of 2f+1 oracles
    */
   Said to(List<ReceivedChallenge> quorum) throws PortException, InterruptedException {
     ReceivedChallenge first = quorum.getFirst();

@@ -25,14 +25,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Listens to every oracle for a GPU challenge, and answers once 2f+1 have begun the same one. A GPU
- * that is running a job answers more slowly, so a class is best confirmed while it is idle.
+ * Listens to every oracle for a GPU challenge (a timed test), and answers once 2f+1 oracles have
+ * begun the same challenge. A GPU that is running a job answers more slowly, so an idle GPU is more
+ * likely to have its device class confirmed.
  */
 public final class ChallengeLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChallengeLoop.class);
   private static final long PAUSE_MS = 1_000;
 
-  /** The most attempts to send a passed challenge's results to the coordinator. */
   private static final int TELLS_MAX = 30;
 
   /** Receives the oracles' results when they confirm the device's class. */

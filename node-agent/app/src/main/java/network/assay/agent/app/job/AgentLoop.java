@@ -41,7 +41,7 @@ public final class AgentLoop implements AutoCloseable {
     }
   }
 
-  /** The chain's time, when it was requested (monotonic), and how long the answer took. */
+  /** A chain timestamp, the monotonic time at which it was requested, and the request's latency. */
   private record Reading(long chainTimeS, long askedMs, long latencyMs) {}
 
   private final Ports ports;
@@ -55,7 +55,7 @@ public final class AgentLoop implements AutoCloseable {
   /**
    * Creates the loop without starting it.
    *
-   * @param books creates the job book from this loop's clock and executor
+   * @param books creates the {@code JobBook}, given this loop for its clock and executor
    */
   public AgentLoop(Ports ports, Rhythm rhythm, Function<AgentLoop, JobBook> books) {
     this.ports = ports;
@@ -131,7 +131,7 @@ public final class AgentLoop implements AutoCloseable {
     }
   }
 
-  /** Keeps a current input key published, to which consumers may seal inputs. */
+  /** Periodically publishes the public key with which consumers encrypt inputs for this device. */
   public void publish(InputKeyRing keys) {
     tasks.every("publish the input key", rhythm.retry(), () -> keys.publish(ports.coordinator()));
   }
@@ -154,7 +154,7 @@ public final class AgentLoop implements AutoCloseable {
       left.ifPresent(
           why -> LOG.info("assignment {} ignored: {}", JobIds.text(assignment.jobId()), why));
     } catch (PortException e) {
-      // The coordinator resends open assignments whenever the stream is reopened.
+      // No retry is needed: the coordinator resends pending assignments on every reconnect.
       LOG.warn(
           "assignment {} could not be checked: {}",
           JobIds.text(assignment.jobId()),
@@ -162,7 +162,7 @@ public final class AgentLoop implements AutoCloseable {
     }
   }
 
-  /** Handles an order that is not on chain yet in its own task, so the stream is not blocked. */
+  /** Accepts or declines an order that is not on chain yet, without blocking the caller. */
   private void asked(Assignment assignment) {
     coordinatorTrouble = "";
     tasks.execute(() -> {

@@ -16,7 +16,7 @@ import network.assay.contracts.protocol.matrix.DrawnAnswer;
 import network.assay.contracts.protocol.work.ChatAnswer;
 import network.assay.contracts.protocol.work.Conversation;
 
-/** A chat job. Its answer is stored as one journal entry, and each oracle gets all of it. */
+/** A chat job. Its answer is stored as one journal entry, and sent in full to each oracle. */
 final class BuiltInChatWork implements JobWork {
   private static final int SEALED_BYTES_MAX = ChatAnswer.BYTES_MAX + ResultSealing.OVERHEAD_BYTES;
 

@@ -20,7 +20,7 @@ import network.assay.contracts.protocol.OpenedRow;
 import network.assay.contracts.protocol.WorkCommit;
 import org.jspecify.annotations.Nullable;
 
-/** An embeddings job. The journal stores each passage's token vectors and embedding as a unit. */
+/** An embeddings job. The journal has one entry per passage: its token vectors and embedding. */
 final class BuiltInEmbeddingsWork implements JobWork {
   private final Ticket ticket;
   private final WorkloadRuntime runtime;

@@ -18,8 +18,8 @@ import network.assay.oracle.verify.training.Trainer;
 import network.assay.oracle.verify.training.TrainingInput;
 
 /**
- * A training job. Each checkpoint, including the initial state, is one unit in the journal. After a
- * restart, training resumes from the last one.
+ * A training job. The journal has one entry for each checkpoint, including the initial state. After
+ * a restart, training resumes from the last checkpoint.
  */
 final class BuiltInTrainingWork implements JobWork {
   /** A lower bound on the throughput of a slow core, in parameters × samples per second. */

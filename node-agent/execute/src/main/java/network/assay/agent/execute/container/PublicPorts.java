@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * The host and inclusive port range at which consumers reach their containers' served ports.
+ * The host and the inclusive port range through which consumers connect to their containers.
  *
  * @param host this machine's public name or address
  */

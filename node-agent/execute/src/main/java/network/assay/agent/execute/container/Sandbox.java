@@ -9,11 +9,10 @@ import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.cluster.internal.RelayRoute;
 
 /**
- * Runs untrusted containers. The kernel and the engine are trusted to isolate them, while the image
- * and its processes are treated as hostile.
+ * Runs untrusted containers. The kernel and the container engine are trusted to isolate them, while
+ * the image and its processes are treated as hostile.
  *
- * <p>A sandbox touches only the containers that it started, which carry its label and the id of its
- * journal.
+ * <p>A sandbox manages only the containers that it started, which it recognises by their labels.
  */
 public interface Sandbox {
 
@@ -68,7 +67,7 @@ public interface Sandbox {
   /** Opens the log of a run: its stdout and stderr so far. */
   InputStream log(RunId run) throws IOException;
 
-  /** Reads a rotating log from the offset, or from its oldest byte if the offset was dropped. */
+  /** Reads a rotating log from the offset, or from the oldest stored byte if that is later. */
   default LogPart log(RunId run, long offset) throws IOException {
     throw new IOException("This sandbox has no rotating logs.");
   }
@@ -76,7 +75,7 @@ public interface Sandbox {
   /**
    * A part of a rotating log.
    *
-   * @param afterGap whether the bytes before it were dropped before they were read
+   * @param afterGap whether rotation deleted some of the requested bytes before this part
    */
   @SuppressWarnings("ArrayRecordComponent")
   record LogPart(long offset, byte[] bytes, boolean afterGap) {}
@@ -107,7 +106,6 @@ public interface Sandbox {
   /** The two streams of a connection to a server, and an action that stops the server. */
   record Connection(InputStream fromServer, OutputStream toServer, Runnable stop) {}
 
-  /** The SSH server of a rental. */
   interface Shell {
     /** Returns the server's public host key, as {@code TYPE BASE64}. */
     String hostKey() throws IOException;
@@ -137,7 +135,6 @@ public interface Sandbox {
    */
   Set<RunId> sweep(Set<RunId> wanted) throws SandboxException;
 
-  /** Supplies the contents of a container's input files. */
   @FunctionalInterface
   interface InputSource {
     InputStream open(InputFile input) throws IOException;
