@@ -81,8 +81,9 @@ public final class Composition {
   }
 
   /**
-   * Verifies a host whose report data may include a hash of its devices' reports.
+   * Verifies a host and its devices, with a separate hash for the devices' nonce.
    *
+   * @param binding the job's hash that must be the first 32 bytes of the host's report data
    * @param deviceBinding the hash from which the nonce of GPUs and switches is derived
    */
   public Composed judge(
@@ -129,7 +130,8 @@ public final class Composition {
     }
     requireGpus(devices, claims);
     if (gpuLimit(FamilyRules.WHOLE_BOARD) > 0) {
-      // The two bindings differ for a container, whose binding already hashes the GPUs' reports.
+      // The host's quote must include a hash of the GPUs' reports. For a container job, the only
+      // case in which the two bindings differ, the host's binding already includes that hash.
       boolean isCovered = !binding.equals(deviceBinding) || covers(host, binding, pieces);
       requireBoard(pieces, devices, isCovered, claims);
     }
@@ -137,8 +139,9 @@ public final class Composition {
   }
 
   /**
-   * Verifies the host's evidence. Its signed report data may be the binding alone, or the binding
-   * followed by a hash of the devices' reports. The host's software chooses the form.
+   * Verifies the host's evidence. The host's software chooses what its signed report data holds:
+   * either the job's hash (the binding) alone, or that hash followed by a hash of the devices'
+   * reports.
    */
   private Appraisal appraiseHost(
       List<Evidence> pieces, Collateral collateral, Bytes32 binding, Instant at) {
@@ -194,8 +197,9 @@ public final class Composition {
   }
 
   /**
-   * Verifies a TPM quote against the nonce derived from the binding, or replays an event log
-   * against the host's quote. The policy's minimum platform grade applies only to the host.
+   * Verifies a host's TPM quote or event log. A TPM quote must contain the nonce derived from the
+   * job's hash (the binding). An event log is replayed against the host's quote. Neither has to
+   * reach the policy's minimum platform grade.
    */
   private void companion(
       String name,
@@ -230,7 +234,6 @@ public final class Composition {
     return PolicyJudge.judge(found, policy, expectations, at);
   }
 
-  /** Adds one claim that summarizes the appraisal of a piece of evidence. */
   private static void summary(String name, Appraisal found, Claims claims) {
     switch (found.finding()) {
       case Finding.Accepted good -> claims.holds(name, good.what(), "accepted");

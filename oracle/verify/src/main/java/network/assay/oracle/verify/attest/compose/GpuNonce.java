@@ -5,9 +5,9 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 
 /**
- * Derives the nonce for a host's GPUs and switches from the host's report data. This ties each
- * device's report to the host's quote, and so to its device key, nonce, job and result. See
- * docs/PROTOCOL.md §5, "Attestation".
+ * Derives the nonce for a host's GPUs and switches from the host's report data. This ties their
+ * reports to the host's quote, and so to the signing key, nonce, job and result that the quote
+ * attests. See docs/PROTOCOL.md §5, "Attestation".
  */
 public final class GpuNonce {
   private static final String TAG = "assay/attestation/gpu/v1";

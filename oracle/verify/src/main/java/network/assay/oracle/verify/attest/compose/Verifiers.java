@@ -26,7 +26,7 @@ public final class Verifiers {
   }
 
   /**
-   * Returns all verifiers. Format detection first tries the formats that have a distinctive marker.
+   * Returns all verifiers. Those whose format has a distinctive marker are tried first.
    *
    * @param earKeys the keys of external verifiers whose attestation results (EARs) are trusted
    */

@@ -120,7 +120,10 @@ final class DcapAppraisal {
     }
   }
 
-  /** Finds the PCK certificate whose key signed the QE report, or else returns the first leaf. */
+  /**
+   * Finds the PCK certificate whose key signed the quoting enclave's report. If none did, returns
+   * the first certificate that is not a CA.
+   */
   private Optional<Cert> pckAmong(List<Cert> pool) {
     List<Cert> leaves = pool.stream().filter(cert -> !cert.isCa()).toList();
     return leaves.stream()

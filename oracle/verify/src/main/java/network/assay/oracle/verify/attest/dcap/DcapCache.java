@@ -46,7 +46,7 @@ public final class DcapCache {
     return new DcapCache(ENTRIES_MAX, true);
   }
 
-  /** Caches only collateral, as if each quote came from a new machine. */
+  /** Creates a cache that keeps only collateral, as if each quote came from a new machine. */
   public static DcapCache collateralOnly() {
     return new DcapCache(ENTRIES_MAX, false);
   }
@@ -72,7 +72,6 @@ public final class DcapCache {
     return links;
   }
 
-  /** The signature cache for PCK certificate chains. */
   LinkCache platformLinks() {
     return platformLinks;
   }

@@ -176,7 +176,6 @@ final class DcapCollateral {
     return first == null ? Found.nothing() : Found.bad(first);
   }
 
-  /** Finds valid TCB info for the platform model with this FMSPC. */
   Found<TcbInfo> tcbInfo(boolean tdx, String fmspc, Optional<Crl> rootCrl) {
     Kind kind = tdx ? Kind.INTEL_TCB_INFO_TDX : Kind.INTEL_TCB_INFO_SGX;
     Chains.@Nullable Invalid first = null;

@@ -20,7 +20,6 @@ public final class DcapVerifier implements FamilyVerifier {
     this(DcapCache.create());
   }
 
-  /** Creates a verifier with this cache. Pass {@link DcapCache#none()} to disable caching. */
   public DcapVerifier(DcapCache cache) {
     this.cache = cache;
   }

@@ -5,14 +5,16 @@ import java.util.List;
 import java.util.Optional;
 import network.assay.oracle.verify.attest.AttestException;
 
-/** A patch level of an enclave or TDX module: the status for this ISVSVN (version) or higher. */
+/**
+ * A patch level of an enclave or TDX module. Its status applies to components whose security
+ * version number (ISVSVN) is at least {@code isvSvn}.
+ */
 record IsvLevel(int isvSvn, TcbStatus status, String date, List<String> advisories) {
   private static final int LEVELS_MAX = 64;
   private static final byte[][] LEVEL =
       JsonReader.names("tcb", "tcbDate", "tcbStatus", "advisoryIDs");
   private static final byte[][] TCB = JsonReader.names("isvsvn");
 
-  /** Reads an array of levels, which must not be empty. */
   static List<IsvLevel> readAll(JsonReader in) {
     List<IsvLevel> levels = new ArrayList<>();
     in.array(LEVELS_MAX, () -> levels.add(read(in)));

@@ -110,7 +110,6 @@ final class JsonReader {
     }
   }
 
-  /** Reads a whole number from 0 to {@code most}. */
   int number(int most) {
     blank();
     int from = at;

@@ -76,11 +76,6 @@ record Quote(
         : tee == TEE_TDX ? Optional.of(Family.TDX) : Optional.empty();
   }
 
-  /**
-   * Parses a quote.
-   *
-   * @throws AttestException if it is malformed or has trailing bytes
-   */
   static Quote parse(byte[] raw) {
     if (raw.length > BYTES_MAX) {
       throw new AttestException("QUOTE_LENGTH", raw.length + " bytes", "at most " + BYTES_MAX);

@@ -74,7 +74,6 @@ final class QuoteFacts {
     into.put(name, value);
   }
 
-  /** Adds the platform's identity from its PCK certificate to the facts. */
   static void read(PckExtension pck, Facts.Builder facts) {
     facts.identity("fmspc", Hashes.hex(pck.fmspc()));
     facts.identity("ppid", Hashes.hex(pck.ppid()));

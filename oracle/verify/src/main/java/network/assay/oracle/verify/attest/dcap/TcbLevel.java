@@ -7,11 +7,12 @@ import java.util.List;
 import network.assay.oracle.verify.attest.AttestException;
 
 /**
- * One level of TCB info: the minimum SVN of each component, and the resulting status.
+ * One patch level in Intel's TCB info: the minimum security version number (SVN) of each component,
+ * and the resulting status.
  *
  * @param sgx 16 component SVNs
  * @param tdx 16 component SVNs; empty for SGX
- * @param pceSvn 0 to 65535
+ * @param pceSvn the SVN of the provisioning certification enclave (PCE), 0 to 65535
  */
 record TcbLevel(
     int[] sgx, int[] tdx, int pceSvn, TcbStatus status, String date, List<String> advisories) {
@@ -112,7 +113,10 @@ record TcbLevel(
     return pceSvn[0];
   }
 
-  /** Reads an SVN and keeps its low 8 bits, like Intel's library. Intel's sample exceeds 255. */
+  /**
+   * Reads an SVN and keeps its low 8 bits, as Intel's library does. Larger values are not rejected,
+   * because Intel's own sample data has an SVN above 255.
+   */
   private static int svn(JsonReader in) {
     return in.number(0xffff) & 0xff;
   }

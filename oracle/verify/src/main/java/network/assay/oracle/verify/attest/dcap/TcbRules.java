@@ -8,8 +8,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes a platform's TCB status as Intel's Quote Verification Library does. SVNs are compared
- * component by component, never as one number.
+ * Computes a platform's patch status (TCB status) as Intel's Quote Verification Library does.
+ * Security version numbers (SVNs) are compared component by component, never as one number.
  */
 final class TcbRules {
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
@@ -198,7 +198,10 @@ final class TcbRules {
                 "newer module unknown"));
   }
 
-  /** Advises a relaunch if the TD started on an old module and an up-to-date one is now loaded. */
+  /**
+   * Returns a "relaunch advised" status if the TDX module that is loaded now is up to date,
+   * although the trust domain started on an older one. Otherwise returns {@code tdx}.
+   */
   private static TcbStatus relaunched(TcbInfo info, byte[] svn2, TcbStatus sgx, TcbStatus tdx) {
     int[] latest = info.levels().getFirst().tdx();
     int versionWanted = latest[0];

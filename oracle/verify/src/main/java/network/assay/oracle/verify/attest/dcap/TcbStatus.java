@@ -25,7 +25,6 @@ enum TcbStatus {
     return word;
   }
 
-  /** Parses a status name from collateral, and rejects unknown names. */
   static TcbStatus of(String word) {
     for (TcbStatus status : values()) {
       if (!status.computed() && status.word.equals(word)) {
@@ -50,7 +49,7 @@ enum TcbStatus {
         || this == TD_RELAUNCH_ADVISED_CONFIGURATION_NEEDED;
   }
 
-  /** Returns this status downgraded because another component is out of date. */
+  /** Returns what this status becomes when another component is out of date. */
   TcbStatus withOutOfDate() {
     return switch (this) {
       case UP_TO_DATE, SW_HARDENING_NEEDED -> OUT_OF_DATE;

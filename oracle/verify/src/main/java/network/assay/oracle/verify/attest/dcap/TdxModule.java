@@ -9,9 +9,9 @@ import network.assay.oracle.verify.attest.AttestException;
  * The identity of a TDX module in Intel's TCB info.
  *
  * @param id empty for module version 0, and otherwise an upper-case id such as "TDX_01"
- * @param mrSigner 48 bytes
- * @param attributes 8 bytes
- * @param levels by ISVSVN, the highest first; empty for version 0
+ * @param mrSigner the 48-byte hash that identifies the module's signer
+ * @param attributes the module's 8 expected attribute bytes
+ * @param levels the patch levels, highest version first; empty for module version 0
  */
 record TdxModule(String id, byte[] mrSigner, byte[] attributes, List<IsvLevel> levels) {
   private static final byte[][] NAMES =

@@ -85,7 +85,6 @@ public record Ear(
     }
   }
 
-  /** Rejects an unknown profile, and a result with no or too many components. */
   public Ear {
     if (!PROFILES.contains(profile)) {
       throw new AttestException(REASON, "profile " + profile, "one of " + PROFILES);

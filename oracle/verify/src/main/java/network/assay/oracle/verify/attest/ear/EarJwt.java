@@ -161,7 +161,6 @@ public final class EarJwt {
     };
   }
 
-  /** A private key that signs EARs, with its curve. */
   public record SigningKey(ECPrivateKeyParameters secret, Curve curve) {}
 
   /**

@@ -113,7 +113,7 @@ public final class EarVerifier implements FamilyVerifier {
     claims.fails("ear.signature", "by none of " + trusted.size() + " keys", "by a trusted one");
   }
 
-  /** Checks the optional claims "nbf" and "exp". */
+  /** Checks the JWT's optional validity period: "nbf" (not before) and "exp" (expiry). */
   private static void validity(Claims claims, byte[] json, Instant at) {
     JsonNode root = StrictJson.parse(json, Ear.BYTES_MAX, Ear.REASON);
     if (root.has("nbf") || root.has("exp")) {

@@ -24,7 +24,6 @@ public enum Tier {
     this.number = number;
   }
 
-  /** The tier's name in JSON. */
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }

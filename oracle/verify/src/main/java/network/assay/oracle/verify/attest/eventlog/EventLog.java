@@ -155,7 +155,8 @@ public record EventLog(
   }
 
   private static void bound(long index, long type) {
-    // TD shims and Linux write EV_NO_ACTION with arbitrary indexes. It extends no register.
+    // Allow any index for EV_NO_ACTION, which extends no register. TDX firmware shims and Linux
+    // write such events with arbitrary indexes.
     if (index > INDEX_MAX && type != LogEvent.NO_ACTION) {
       throw new AttestException("EVENTLOG_INDEX", "register " + index, "0 to " + INDEX_MAX);
     }

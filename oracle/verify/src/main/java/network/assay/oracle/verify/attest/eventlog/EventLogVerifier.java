@@ -90,8 +90,9 @@ public final class EventLogVerifier implements FamilyVerifier {
   }
 
   /**
-   * Whether this is a confidential-computing (CC) log rather than a TPM's log. It is if a TD quote
-   * or CCEL table is attached, or if it uses only registers 1 to 4 and a single hash algorithm.
+   * Whether this is a confidential-computing (CC) log rather than a TPM's log. A log counts as CC
+   * if a TDX quote or a CCEL table is attached. A crypto-agile log also counts as CC if it extends
+   * only registers 1 to 4 and has a single hash algorithm.
    */
   private static boolean confidential(EventLog log, List<byte[]> attachments) {
     if (attachments.stream().anyMatch(TdxRegisters::looksLike)
@@ -125,7 +126,8 @@ public final class EventLogVerifier implements FamilyVerifier {
   }
 
   /**
-   * Checks that PCR0 to PCR7 each have at most one separator event. Another could fake a reboot.
+   * Checks that PCR0 to PCR7 each have at most one separator event, because a second separator
+   * could fake a reboot.
    */
   private static void separators(Claims claims, EventLog log) {
     int[] counts = new int[8];

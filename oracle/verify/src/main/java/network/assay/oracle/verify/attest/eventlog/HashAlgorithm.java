@@ -26,7 +26,6 @@ public enum HashAlgorithm {
     return id;
   }
 
-  /** The length of a digest in bytes. */
   public int bytes() {
     return bytes;
   }
@@ -36,7 +35,6 @@ public enum HashAlgorithm {
     return title;
   }
 
-  /** Returns the algorithm with this TPM_ALG_ID, or empty if it is unknown. */
   public static Optional<HashAlgorithm> of(int id) {
     for (HashAlgorithm algorithm : values()) {
       if (algorithm.id == id) {

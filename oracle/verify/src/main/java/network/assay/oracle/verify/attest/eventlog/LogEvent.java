@@ -72,7 +72,6 @@ public record LogEvent(long index, long type, Map<HashAlgorithm, byte[]> digests
     return NAMES.getOrDefault(type, "0x" + Long.toHexString(type));
   }
 
-  /** Whether this event extends its register. */
   public boolean extended() {
     return type != NO_ACTION;
   }

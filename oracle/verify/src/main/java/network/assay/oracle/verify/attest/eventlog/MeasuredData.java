@@ -103,8 +103,8 @@ public final class MeasuredData {
   }
 
   /**
-   * Whether the digest is the hash of this string, with or without its final NUL. GRUB builds
-   * differ in that, and some log a stray byte after the NUL.
+   * Whether the digest is the hash of this string. GRUB builds differ in whether they hash the
+   * final NUL, so both forms are accepted. A stray byte after the NUL is ignored.
    */
   private static boolean cString(byte[] data, byte[] digest, HashAlgorithm algorithm) {
     boolean hasStrayByte = data.length >= 2 && data[data.length - 2] == 0;

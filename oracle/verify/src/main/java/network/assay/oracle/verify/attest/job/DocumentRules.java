@@ -27,14 +27,13 @@ public final class DocumentRules implements HardwareRules {
   /**
    * Creates the rules without a policy for containers.
    *
-   * @throws AttestException if a family has no required measurements, because any of that vendor's
-   *     machines would then be paid
+   * @throws AttestException if the policy requires no measurements for a family of evidence,
+   *     because any machine of that hardware vendor would then pass
    */
   public DocumentRules(Attestation verifiers, TrustAnchors anchors, PolicyDocument document) {
     this(verifiers, anchors, document, Optional.empty());
   }
 
-  /** Creates the rules, with an optional second policy for attested containers. */
   public DocumentRules(
       Attestation verifiers,
       TrustAnchors anchors,

@@ -61,7 +61,6 @@ public record EvidencePackage(
     return Instant.ofEpochSecond(madeAt);
   }
 
-  /** Returns the package's collateral as a lookup source for verifiers. */
   public Collateral lookups() {
     return Collateral.of(collateral);
   }

@@ -10,7 +10,7 @@ import network.assay.oracle.verify.Finding;
  */
 public interface HardwareRules {
 
-  /** The policy hash for the evidence leaf, which covers the rules and the trusted roots. */
+  /** Returns the hash of the rules and the trusted roots, which a job's evidence leaf records. */
   Bytes32 policy();
 
   /**
@@ -22,8 +22,8 @@ public interface HardwareRules {
   Finding appraise(EvidencePackage evidence, Bytes32 binding);
 
   /**
-   * Identifies the machine behind evidence that {@link #appraise} accepts. Empty if it is not
-   * accepted, or does not tell one machine from another.
+   * Returns an id of the machine that produced the evidence. The result is empty if {@link
+   * #appraise} does not accept the evidence, or if the evidence identifies no single machine.
    */
   default Optional<Bytes32> platform(EvidencePackage evidence, Bytes32 binding) {
     return Optional.empty();
@@ -35,8 +35,8 @@ public interface HardwareRules {
   }
 
   /**
-   * Returns the current rules for attested inference. They may change while an oracle runs, because
-   * a batch of inference responses, unlike a job's verdict, records no policy hash.
+   * Returns the current rules for attested inference. Unlike the rules for jobs, they may change
+   * while an oracle runs, because no policy hash is recorded for inference responses.
    */
   default HardwareRules forInference() {
     return this;

@@ -12,7 +12,8 @@ public final class JobBinding {
   private JobBinding() {}
 
   /**
-   * Returns the first 32 bytes of the report data. The rest of that field must be zero.
+   * Returns the first 32 bytes of the host's report data. The rest of that field is either zero or
+   * a hash of the accompanying evidence, such as GPU reports.
    *
    * @param device the device that accepted the job and signed the WorkCommit
    * @param oracleNonce the hash of bundle section 11, the nonces that oracles signed after the

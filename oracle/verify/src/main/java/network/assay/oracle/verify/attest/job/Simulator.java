@@ -24,7 +24,7 @@ public final class Simulator {
   private Simulator() {}
 
   /**
-   * Reads a simulator's root file, and trusts only its roots: for the host, GPU and GPU manifests.
+   * Trusts only the simulator's roots in this file: for hosts, GPUs and GPU manifests, in order.
    */
   public static TrustAnchors anchors(byte[] rootFile) {
     List<Cert> roots = Cert.parseAll(rootFile, ROOTS.size());

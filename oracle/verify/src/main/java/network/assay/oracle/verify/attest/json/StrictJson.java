@@ -75,7 +75,6 @@ public final class StrictJson {
     }
   }
 
-  /** Returns a string field, or empty if it is absent. */
   public static Optional<String> text(JsonNode node, String key, String reason) {
     JsonNode member = node.get(key);
     if (member == null) {
@@ -104,7 +103,6 @@ public final class StrictJson {
     return Optional.of(member.longValue());
   }
 
-  /** Returns a boolean field, or empty if it is absent. */
   public static Optional<Boolean> flag(JsonNode node, String key, String reason) {
     JsonNode member = node.get(key);
     if (member == null) {
@@ -116,7 +114,6 @@ public final class StrictJson {
     return Optional.of(member.booleanValue());
   }
 
-  /** Returns a field that is an array of strings, or empty if it is absent. */
   public static Optional<List<String>> texts(
       JsonNode node, String key, int countMax, String reason) {
     JsonNode member = node.get(key);

@@ -35,7 +35,7 @@ public final class NitroVerifier implements FamilyVerifier {
   /** The allowed clock skew between the Nitro module and the verifier. */
   private static final long SKEW_SECONDS = 300;
 
-  /** The default age limit. The signing key's certificate is valid for three hours. */
+  /** A document's default age limit: the three-hour life of its signing certificate, plus skew. */
   private static final long AGE_SECONDS_MAX = 3 * 3600 + SKEW_SECONDS;
 
   /** The PCRs of the image, kernel and application, which identify the running software. */
@@ -48,7 +48,6 @@ public final class NitroVerifier implements FamilyVerifier {
     this(new LinkCache(256));
   }
 
-  /** Creates a verifier that uses a shared cache of verified certificate signatures. */
   public NitroVerifier(LinkCache links) {
     this.links = links;
   }

@@ -123,7 +123,8 @@ final class DeviceCheck {
         facts.signedBy(good.root().sha256());
         facts.valid(good.from(), good.until());
         facts.identity("gpu-certificate", good.leaf().sha256());
-        // Identify the chip by its key: ECDSA malleability lets one key have two certificates.
+        // Identify the chip by its public key, not by its certificate's hash. Anyone can alter an
+        // ECDSA signature and keep it valid, which gives a second certificate for the same key.
         Cert chip = good.path().get(Math.min(1, good.path().size() - 1));
         facts.identity(BoardRule.CHIP_KEY, Hashes.sha256Hex(chip.spki()));
         // Skip the leaf: the device derives it from its firmware, so NVIDIA has no status for it.
@@ -148,7 +149,7 @@ final class DeviceCheck {
   private static void nonces(
       DeviceEvidence device, SpdmReport report, Expectations expectations, Claims claims) {
     byte[] nonce = report.requestNonce();
-    // A GPU has only a nonce field, so expected report data is compared with the nonce.
+    // A GPU report has no report data field, so expected report data is compared with its nonce.
     Optional<byte[]> wanted =
         expectations.nonce().isPresent() ? expectations.nonce() : expectations.reportData();
     if (wanted.isPresent()) {

@@ -182,7 +182,7 @@ record DeviceEvidence(
     return hex;
   }
 
-  /** Decodes hex if possible, and otherwise base64. Some tools write base64 of hex. */
+  /** Decodes hex, or else base64. If the base64 itself contains a hex report, decodes that too. */
   private static byte[] bytes(String text) {
     String plain = text.strip();
     byte[] hex = hex(plain.startsWith("0x") ? plain.substring(2) : plain);

@@ -14,7 +14,7 @@ import network.assay.oracle.verify.attest.TrustAnchors;
 import network.assay.oracle.verify.attest.compose.Need;
 import network.assay.oracle.verify.attest.x509.Cert;
 
-/** Determines the RIMs and OCSP responses that are needed to verify NVIDIA evidence. */
+/** Lists the reference manifests (RIMs) and OCSP responses needed to verify NVIDIA evidence. */
 public final class NvidiaNeeds {
   private static final int CHAIN_MAX = 32;
 

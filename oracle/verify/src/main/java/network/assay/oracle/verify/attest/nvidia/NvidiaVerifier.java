@@ -43,7 +43,6 @@ public final class NvidiaVerifier implements FamilyVerifier {
     this(new LinkCache(4096));
   }
 
-  /** Creates a verifier that uses a shared cache of verified signatures. */
   public NvidiaVerifier(LinkCache links) {
     this.check = new DeviceCheck(links, chains);
   }
@@ -88,7 +87,7 @@ public final class NvidiaVerifier implements FamilyVerifier {
     List<DeviceEvidence> devices = DeviceEvidence.parse(evidence.raw());
     List<SpdmReport> reports = new ArrayList<>();
     devices.forEach(device -> reports.add(SpdmReport.parse(device.report())));
-    // Reject any device's malformed data before the first signature check.
+    // Parse every device's certificates first, so that malformed ones fail before signature checks.
     devices.forEach(check::readable);
     Materials materials = Materials.of(evidence.attachments(), collateral, anchors, chains);
     List<Appraisal> each = new ArrayList<>();

@@ -130,7 +130,7 @@ public final class OpaqueData {
     return new AttestException("MALFORMED_OPAQUE_DATA", got, want);
   }
 
-  /** Returns the type of each field that NVIDIA's SDK requires of a GPU and this report lacks. */
+  /** Returns the types of the GPU fields that NVIDIA's SDK requires but this report lacks. */
   List<Integer> missingGpuFields() {
     List<Integer> missing =
         new ArrayList<>(List.of(DRIVER_VERSION, CHIP_SKU, PROJECT, PROJECT_SKU));
@@ -146,7 +146,6 @@ public final class OpaqueData {
     return Optional.ofNullable(fields.get(type)).map(byte[]::clone);
   }
 
-  /** Returns the types of all fields, in ascending order. */
   public java.util.Set<Integer> types() {
     return Collections.unmodifiableSet(fields.keySet());
   }

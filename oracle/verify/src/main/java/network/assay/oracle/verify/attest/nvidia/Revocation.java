@@ -13,9 +13,11 @@ import network.assay.oracle.verify.attest.x509.OcspResponse.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks by OCSP whether certificates are revoked, even if they name no OCSP responder: the boot
- * ROM certificate, which identifies one GPU, names none. A response must be fresh, be signed by the
+ * Checks by OCSP whether certificates are revoked. A response must be fresh, be signed by the
  * issuer or its responder, and contain the request's nonce if that is known.
+ *
+ * <p>Certificates that name no OCSP responder are checked too, because the boot ROM certificate,
+ * which identifies one GPU, is one of them.
  */
 final class Revocation {
   private Revocation() {}
@@ -62,7 +64,7 @@ final class Revocation {
     return status.name().toLowerCase(java.util.Locale.ROOT).replace('_', '-');
   }
 
-  /** Picks the deciding OCSP response: a revocation first, then a good one, then any other. */
+  /** Picks the OCSP response to use. "Revoked" overrides "good", which overrides any other. */
   private static Optional<Answer> best(Cert cert, Cert issuer, Materials materials, Instant at) {
     Optional<byte[]> asked = materials.askedWith(cert);
     @Nullable Answer best = null;
