@@ -41,7 +41,7 @@ final class AnvilChain implements TestChain {
     return start(folder, funder, List.of("--auto-impersonate", "--prune-history", "32"), 0);
   }
 
-  /** Adds options that keep all state in this folder. Anvil's default is the user's home. */
+  /** Returns the options plus those that save state in this folder, not in the user's home. */
   private static List<String> saved(Path folder, String... mining) {
     List<String> options = new ArrayList<>(List.of(mining));
     options.addAll(List.of("--state", folder.resolve("state.json").toAbsolutePath().toString()));

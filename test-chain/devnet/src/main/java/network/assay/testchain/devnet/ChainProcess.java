@@ -112,7 +112,6 @@ final class ChainProcess implements AutoCloseable {
     }
   }
 
-  /** Makes a JSON-RPC call and returns its string result. */
   String call(String method, String params) {
     String body =
         "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"" + method + "\",\"params\":" + params + "}";

@@ -28,7 +28,6 @@ public final class ChainStory {
   private final List<AssayEvent.JobSlashed> slashes = new ArrayList<>();
   private final Map<String, List<AssayEvent>> byTransaction = new LinkedHashMap<>();
 
-  /** The state of one job, accumulated from its events. */
   public static final class JobLine {
     public final long jobId;
     public final Bytes32 orderHash;
@@ -89,7 +88,7 @@ public final class ChainStory {
         JobLine job = job(e.jobId());
         job.verdict = e.code();
         job.paid = e.paid();
-        // Take the maximum, because a job may already have been refunded before a FRAUD verdict.
+        // Do not lower the amount: the job may have been refunded before a FRAUD verdict.
         job.refunded = job.refunded.max(job.amount.subtract(e.paid()));
         job.reports++;
       }

@@ -92,13 +92,13 @@ public final class Demo {
   private DemoReport run(CompletableFuture<Optional<LocalModel>> model) {
     try (ConsumerClient consumer = devnet.consumerClient();
         TelemetryDemo stations = TelemetryDemo.start(devnet)) {
-      // Keep these quotes for the orders: an unused quote would block a provider for a minute.
+      // Order with these same quotes, because an unused quote reserves a provider for a minute.
       ConsumerClient.Quote premium = awaitQuote(consumer, PREMIUM);
       ConsumerClient.Quote plain = awaitQuote(consumer, PLAIN);
       progress.detail("The providers' offers are listed.");
       Map<String, BigInteger> before = Wealth.ofAll(devnet);
-      // The cheapest provider is still busy with the first job, so the second goes to the silent
-      // provider.
+      // The cheapest provider is still busy with the first job, so the second job goes to the
+      // provider that never responds.
       Bytes32 first = submit(consumer, plain, "the honest provider");
       Bytes32 second =
           submit(

@@ -36,7 +36,7 @@ public record DemoReport(
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
-  /** One job, which is one attempt at an Order. {@code verdict} is NONE without a report. */
+  /** One job (one attempt to run an order). {@code verdict} is NONE if none was reported. */
   public record JobRow(
       String id,
       int attempt,

@@ -516,7 +516,10 @@ public final class Devnet implements AutoCloseable {
     return KeyFiles.load(layout.agent(provider).resolve("device.key"), Optional.empty()).address();
   }
 
-  /** Registers a model as {@code assay models add} does. The roles then load it by themselves. */
+  /**
+   * Registers a model on chain, as {@code assay models add} does. Agents and oracles then load the
+   * model without further calls.
+   */
   public void list(Manifest model) {
     ListedModel listed = new ModelRegistration(contracts, sender).register(model, _ -> {});
     if (model.modelKind().hasUncheckedBand()) {
@@ -541,9 +544,7 @@ public final class Devnet implements AutoCloseable {
         .chain(contracts);
   }
 
-  /**
-   * Waits until a provider offers a model, which it does once it and the oracles have loaded it.
-   */
+  /** Waits until the provider offers the model. The provider and the oracles must load it first. */
   public void awaitTokenOffer(InferenceClient client, String provider, String model) {
     Address device = deviceAddress(provider);
     progress.say("Waiting for provider " + provider + " and the oracles to load " + model + ".");

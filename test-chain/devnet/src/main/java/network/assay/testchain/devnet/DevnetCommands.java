@@ -339,7 +339,8 @@ final class DevnetCommands implements Runnable {
         DevnetServices.enable(devnet, DevnetServices.settings());
       }
       if (clusters) {
-        NatNetwork _ = DevnetClusters.enable(devnet, folder); // 'devnet down' removes it.
+        // 'devnet down' removes this NAT network.
+        NatNetwork _ = DevnetClusters.enable(devnet, folder);
       }
       devnet.startRoles(true);
       devnet.sendGasMoney(devnet.consumer().address());

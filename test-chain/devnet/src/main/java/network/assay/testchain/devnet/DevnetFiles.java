@@ -36,7 +36,7 @@ final class DevnetFiles {
   /** Every provider's price per session request, in millionths of a test dollar. */
   private static final String PRICE_PER_REQUEST = "50";
 
-  /** The offset of an oracle's telemetry port from its ingress port. Devices rely on it. */
+  /** The offset of an oracle's telemetry port from its ingress port, as devices expect it. */
   private static final int TELEMETRY_PORT_OFFSET = 3;
 
   private static final JsonMapper JSON =
@@ -64,7 +64,6 @@ final class DevnetFiles {
     }
   }
 
-  /** Returns the oracles' signing keys, in index order. */
   List<Secp256k1.PrivateKey> oracleKeys() {
     return oracles.stream()
         .map(seat ->
@@ -267,7 +266,8 @@ final class DevnetFiles {
     offer.put("exactWork", provider.exactWork());
     config.put("offer", offer);
     config.put("stake", STAKE.toString());
-    config.put("appealBudget", "0"); // The scripted cheats would appeal, and delay their slash.
+    // no appeals, which would delay the slash of a cheating provider
+    config.put("appealBudget", "0");
     config.put("telemetry", Map.of("sampleMs", 1_000, "batchMs", 2_000));
     config.put(
         "timing",

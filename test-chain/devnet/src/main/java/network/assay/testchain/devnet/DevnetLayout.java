@@ -29,7 +29,7 @@ public record DevnetLayout(Path folder) {
     return oracle(index).resolve("oracle.json");
   }
 
-  /** The folder of the appeal panel's member: oracle.json, oracle.key and operator.key. */
+  /** The folder of the oracle that decides appeals: oracle.json, oracle.key and operator.key. */
   public Path panel() {
     return folder.resolve("panel");
   }

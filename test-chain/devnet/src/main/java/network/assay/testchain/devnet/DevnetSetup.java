@@ -14,7 +14,7 @@ import network.assay.contracts.protocol.Address;
 
 /** Builds a development network's deployment plan, and funds its accounts. */
 record DevnetSetup(DevnetLayout layout, DevnetFiles files, List<ProviderSetup> providers) {
-  /** The unbonding period, which exceeds the longest job plus its dispute. */
+  /** The waiting period for withdrawing stake. It exceeds the longest job plus its dispute. */
   private static final long UNBONDING_S = 6 * 3_600;
 
   void fund(RpcEndpoints rpc, AssayContracts contracts, TransactionSender sender) {

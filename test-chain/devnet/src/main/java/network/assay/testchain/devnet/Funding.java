@@ -44,7 +44,7 @@ final class Funding {
             .toList());
   }
 
-  /** Registers each oracle key with the minimum stake. The funder is the operator of all. */
+  /** Registers each oracle key with the minimum stake. The funder's account is their operator. */
   void bonds(AssayContracts contracts, List<Secp256k1.PrivateKey> oracles, long nowS) {
     OracleStakeCalls stake = contracts.oracleStake();
     BigInteger each = stake.params().bondMin();
@@ -64,7 +64,7 @@ final class Funding {
     submit(intents);
   }
 
-  /** Sends without waiting, so that all of a network's funding shares a few blocks. */
+  /** Sends transactions without waiting for them, so that the funding takes only a few blocks. */
   void submit(List<TxIntent> intents) {
     intents.forEach(intent -> sent.add(sender.submit(intent)));
   }

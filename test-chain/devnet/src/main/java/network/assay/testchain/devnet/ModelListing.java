@@ -80,7 +80,10 @@ final class ModelListing {
     }
   }
 
-  /** Has governance list a model that is already registered, and waits for the timelock. */
+  /**
+   * Lists an already registered model through a governance proposal, and waits until the proposal
+   * has been executed.
+   */
   void adopt(Bytes32 model) {
     GovernanceCalls governance = contracts.governance();
     for (ContractCall call : new ModelDrafts(contracts).list(List.of(model.hex())).calls()) {

@@ -72,7 +72,6 @@ public record ProviderSetup(
       return new ContainerSetup("podman", state, images, pricePerSecond, trustConsumers, all);
     }
 
-    /** Returns a copy with podman and a writable root. */
     public ContainerSetup writable() {
       return new ContainerSetup(
           "podman", state, images, pricePerSecond, trustConsumers, Map.of("writableRoot", true));
@@ -146,7 +145,6 @@ public record ProviderSetup(
         measured);
   }
 
-  /** Returns a copy that answers GPU challenges. */
   public ProviderSetup withChallenges() {
     return new ProviderSetup(
         name,

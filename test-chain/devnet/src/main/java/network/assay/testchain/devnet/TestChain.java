@@ -15,11 +15,10 @@ import network.assay.testchain.devnet.besu.BesuLocator;
  * second.
  */
 public interface TestChain extends AutoCloseable {
-  /** Which software runs the chain. */
   enum Kind {
     ANVIL,
     BESU,
-    /** The only kind that supports Ethereum's Amsterdam rules. */
+    /** The only kind that supports the gas rules of Ethereum's Amsterdam upgrade. */
     HARDHAT;
 
     public static Kind parse(String text) {
@@ -64,7 +63,7 @@ public interface TestChain extends AutoCloseable {
 
   long CHAIN_ID = 31337;
 
-  /** Bytecode by address of test doubles for the contracts that x402 "upto" payments need. */
+  /** The addresses and bytecode of stubs for the contracts that x402 "upto" payments need. */
   Map<Address, String> STAND_INS =
       Map.of(UptoPayment.PERMIT2, StandIns.PERMIT2, UptoPayment.PROXY, StandIns.UPTO_PROXY);
 

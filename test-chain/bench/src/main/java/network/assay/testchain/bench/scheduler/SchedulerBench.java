@@ -93,7 +93,7 @@ final class SchedulerBench {
     }
   }
 
-  /** Adds other schedulers' published figures. Measuring them would need a cluster each. */
+  /** Adds other schedulers' published figures, as measuring them here would need clusters. */
   private void published() {
     peers.put(
         "kube-scheduler",

@@ -45,7 +45,7 @@ final class Steady {
     }
   }
 
-  /** The result of a run. {@code cpuNs} and {@code wallNs} include refusals and releases. */
+  /** The result of a run. The times include the work of refusing jobs and of ending jobs. */
   record Result(long placed, long refused, long cpuNs, long wallNs, Samples samples) {
     long placedPerCpuSecond() {
       return Math.round(placed * 1e9 / cpuNs);

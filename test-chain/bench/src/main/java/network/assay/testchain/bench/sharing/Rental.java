@@ -1,6 +1,6 @@
 package network.assay.testchain.bench.sharing;
 
-/** A simulated order for one GPU. It is lost if no GPU is on offer when it arrives. */
+/** A simulated order to rent one GPU. The sale is lost if no GPU is available at that time. */
 record Rental(long atMs, long durationMs) {
   /** The hourly rent, in token base units. */
   static final long PER_HOUR = 600_000;

@@ -20,7 +20,7 @@ final class WorkBench {
   /**
    * Creates the benchmark.
    *
-   * @param repeats the repetitions of each timing, of which the median counts
+   * @param repeats the number of times to repeat each timing; the median is reported
    * @param texts the number of texts whose embeddings are checked; 0 skips that part
    * @param progress receives a message for each step
    */
