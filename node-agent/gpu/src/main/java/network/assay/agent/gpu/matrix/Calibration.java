@@ -99,7 +99,7 @@ public record Calibration(
   /**
    * Finds a number of rounds whose computation takes at least {@code lastsMs}, without a memory
    * fill. The duration is measured twice, because the first run is slow: a GPU first allocates its
-   * buffers, and the JVM has not warmed up yet.
+   * buffers, and Java's first rounds are ten times slower.
    */
   private static int rounds(MatrixEngine engine, Wish wish, LongSupplier nanoTime) {
     long rounds = ROUNDS_MIN;

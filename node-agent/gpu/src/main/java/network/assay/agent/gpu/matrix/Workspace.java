@@ -9,8 +9,8 @@ import network.assay.contracts.protocol.work.MatrixRoots;
 
 /**
  * The GPU buffers for multiplying n × n matrices. The product is computed a group of rows at a
- * time, to leave room for the memory that a GPU challenge fills. At n = 16,384, the buffers take up
- * to 1.1 GiB.
+ * time, to leave room for the memory that a GPU challenge fills. At n = 16,384, the buffers take
+ * just under 1 GiB with 2-byte operands.
  *
  * @param panel the number of product rows in one group
  * @param chunks a Merkle tree for each row of the current group

@@ -53,7 +53,7 @@ public final class Cgroups {
     try {
       Files.delete(group);
     } catch (DirectoryNotEmptyException e) {
-      // Ignore the failure: a child cgroup was created in the meantime.
+      // Ignore: a child cgroup was created meanwhile. (Kernel files never block the removal.)
     }
   }
 }
