@@ -133,8 +133,8 @@ public final class CoordinatorCommand {
     }
 
     /**
-     * Closes the node within a timeout, because each component would otherwise wait for an
-     * unresponsive database. After a timeout the JVM exits, which is no less safe than a crash.
+     * Stops the coordinator, but waits at most {@code STOP_MAX}, since an unresponsive database
+     * would delay every component. Exiting after the timeout is as safe as a crash.
      */
     private static void stop(CoordinatorNode node) {
       try {

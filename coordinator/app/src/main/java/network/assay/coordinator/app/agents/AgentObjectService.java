@@ -104,16 +104,16 @@ public final class AgentObjectService extends AgentObjectsGrpc.AgentObjectsImplB
       try {
         in.close();
       } catch (IOException e) {
-        // Closing a stream that was only read loses no data.
+        // Ignore the failure: the stream was only read, so no data is lost.
       }
     }
   }
 
-  /** Authorizes an upload: the job must be active or paid, and the file within its limit. */
+  /** Authorizes a result upload, after checking the job's state and the file's size. */
   private Claim claim(ObjectQuery query) {
     Attempt attempt = own(query);
-    // A verified container program delivers its result only after payment. The upload may outlast a
-    // short challenge window, so a paid job may upload in any state.
+    // A verified container job uploads its result only after it is paid, which may take longer than
+    // the challenge window. So a paid job may upload in any state, until its data is deleted.
     if (!(attempt.isPaid()
             && database.transaction(tx -> Deletions.ofJob(tx, attempt.jobId())).isEmpty())
         && attempt.state() != JobState.RUNNING

@@ -25,7 +25,7 @@ public final class AgentServer implements SmartLifecycle, AutoCloseable {
   private final NodeCertificate certificate;
   private final String host;
 
-  /** Only the last server listens. Earlier ones are finishing their running calls. */
+  /** The servers started so far. Only the last accepts calls; earlier ones finish running calls. */
   private final List<Server> servers = new CopyOnWriteArrayList<>();
 
   private final int port;
@@ -83,9 +83,9 @@ public final class AgentServer implements SmartLifecycle, AutoCloseable {
   }
 
   /**
-   * Returns a phase that stops this server after the HTTP server's grace period, but before the
-   * HTTP connections close. Otherwise devices would bill unfinished responses as if their consumers
-   * had cancelled them.
+   * Returns the Spring lifecycle phase. This server stops after the HTTP server's grace period, but
+   * before the HTTP connections close. Otherwise devices would treat unfinished responses as
+   * cancelled by their consumers, and charge for them.
    */
   @Override
   public int getPhase() {

@@ -76,7 +76,7 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
   private static final int MESSAGE_CHARS_MAX = 512;
   private static final int LINES_AT_ONCE_MAX = 500;
 
-  /** The highest log line number, which JavaScript in browsers can still represent exactly. */
+  /** The bound on log line numbers, so that JavaScript in browsers can represent them exactly. */
   private static final long LOG_SEQ_MAX = 1L << 53;
 
   private static final Set<String> LOG_KINDS = Set.of("stdout", "stderr", "metric");
@@ -331,8 +331,9 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
   }
 
   /**
-   * Ends the rental of a failed job, unless the device is still saving the rental's files. If the
-   * job closes on chain during that save, the agent reports FAILED but may still send the snapshot.
+   * Marks the rental of a failed job as ended, unless the device is still saving its files. An
+   * agent reports FAILED if the job closes on chain during the save, but may still upload the
+   * files.
    */
   private static void endRental(Transaction tx, long jobId, String cause) {
     boolean isSaving = Rentals.find(tx, jobId).filter(Rentals.Row::isGone).isPresent();

@@ -27,16 +27,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Streams job assignments to the connected agents. A stream starts with all of the device's open
- * jobs, so a reconnecting agent misses nothing. Each job is sent once per stream.
+ * Streams job assignments to the connected agents. A stream starts with all of the device's
+ * unfinished jobs, so a reconnecting agent misses nothing. Each job is sent once per stream.
  */
 public final class AssignmentHub implements Agents, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AssignmentHub.class);
 
-  /** Finished jobs are pruned from {@code Watch.sent} once it contains more than this many. */
+  /** The most finished jobs that {@code Watch.sent} may contain before they are removed. */
   private static final int FINISHED_MAX = 256;
 
-  /** The most streams, at one per device. Further agents are rejected and must retry later. */
+  /** The most connected agents. Further agents are rejected and must retry later. */
   private static final int STREAMS_MAX = 10_000;
 
   private static final Set<String> JOININGS = Set.of("JobAssigned", "JobOpened", "RateJobOpened");
@@ -86,7 +86,7 @@ public final class AssignmentHub implements Agents, AutoCloseable {
     }
   }
 
-  /** Registers the device's stream, ends its earlier one, and sends its open jobs. */
+  /** Registers the device's stream, ends its previous stream, and sends its unfinished jobs. */
   void watch(Address device, ServerCallStreamObserver<Assignment> stream) {
     if (watches.size() >= STREAMS_MAX && !watches.containsKey(device)) {
       stream.onError(
@@ -108,7 +108,6 @@ public final class AssignmentHub implements Agents, AutoCloseable {
     }
   }
 
-  /** Sends new assignments to the agents of these devices. */
   public void changed(Set<Address> devices) {
     devices.forEach(device -> {
       Watch watch = watches.get(device);
@@ -136,7 +135,7 @@ public final class AssignmentHub implements Agents, AutoCloseable {
           return out;
         });
     if (watch.stream.isCancelled()) {
-      hungUp(device, watch.stream); // The cancel handler may have run before registration.
+      hungUp(device, watch.stream); // The agent may have cancelled before its stream was added.
       return;
     }
     synchronized (watch) {
@@ -191,7 +190,8 @@ public final class AssignmentHub implements Agents, AutoCloseable {
   }
 
   /**
-   * Asks the device to accept a job before it is assigned on chain. The job is sent again later.
+   * Asks the device to accept a job that is not yet assigned on chain. Once the job is assigned,
+   * the device receives it again as a normal assignment.
    */
   @Override
   public void ask(long jobId) {

@@ -12,7 +12,7 @@ import network.assay.coordinator.app.store.ChangeNotifier;
 
 /**
  * Applies change notifications from any coordinator to the offer book, and forwards new assignments
- * to the agents that are connected to this one.
+ * to the agents that are connected to this coordinator.
  */
 public final class Deliveries {
   /** How often all agents' assignments are rechecked, in case a notification was lost. */

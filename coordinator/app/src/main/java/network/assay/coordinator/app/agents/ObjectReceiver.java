@@ -69,7 +69,7 @@ final class ObjectReceiver implements StreamObserver<ObjectPart> {
     try {
       close();
     } catch (IOException | RuntimeException e) {
-      // The call has ended, so nobody can be told. The agent resumes at the stored offset.
+      // The call has ended, so the error cannot be reported. The agent resumes the upload later.
     }
   }
 

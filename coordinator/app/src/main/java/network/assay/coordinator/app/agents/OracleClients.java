@@ -42,7 +42,7 @@ public final class OracleClients implements AutoCloseable {
   private static final String NONE_SEATED =
       "No oracle in \"oracles\" is in the committee, so consumers get no receipts.";
 
-  /** The response size limit: enough for a Merkle leaf, its proof and some findings. */
+  /** The response size limit: enough for a job's verdict, its Merkle proof and check results. */
   private static final int ANSWER_BYTES_MAX = 256 * 1024;
 
   private volatile Map<OracleTarget, ManagedChannel> channels = Map.of();
@@ -98,7 +98,7 @@ public final class OracleClients implements AutoCloseable {
         .build();
   }
 
-  /** The open channels, by the oracle's TLS pin. */
+  /** Returns the gRPC channels to the oracles, keyed by the hash of each oracle's TLS key. */
   public Map<Bytes32, Channel> channels() {
     Map<Bytes32, Channel> byPin = new LinkedHashMap<>();
     channels.forEach((target, channel) -> byPin.put(target.pin(), channel));
@@ -113,8 +113,8 @@ public final class OracleClients implements AutoCloseable {
   }
 
   /**
-   * Returns the committee's size, even if the network description omits a member. Without a
-   * description, it returns the number of configured oracles.
+   * Returns the committee's size on chain, even if the network description omits a member. Without
+   * a network description, returns the number of configured oracles that are not retired.
    */
   public int seats() {
     return describedSeats > 0 ? describedSeats : members().size();
@@ -212,13 +212,13 @@ public final class OracleClients implements AutoCloseable {
           .equals(HealthReading.Level.DOWN.name());
     } catch (StatusRuntimeException e) {
       LOG.debug("an oracle does not report its health: {}", e.getStatus());
-      // After a long outage, gRPC would wait two minutes between attempts.
+      // Reconnect at once: after a long outage, gRPC would wait two minutes between attempts.
       channel.resetConnectBackoff();
       return false;
     }
   }
 
-  /** The TLS pins of the oracles that answered at the last check, and were not down. */
+  /** Returns the TLS key hashes of the oracles that were healthy at the last check. */
   public Set<Bytes32> answering() {
     return answering;
   }

@@ -67,8 +67,8 @@ public final class Presence {
   }
 
   /**
-   * Notes the connection change in the timeline of each of the device's jobs, unless it is already
-   * noted. This is checked in the database, as another process may have written the note.
+   * Adds a note about the connection change to the timeline of each of the device's jobs. Jobs that
+   * already have the note are skipped, as another coordinator may have written it.
    */
   private void tell(Address device, String phase, String text) {
     Note note = new Note(clockMs.getAsLong(), "coordinator", phase, text);

@@ -40,7 +40,7 @@ import network.assay.coordinator.app.vouchers.SessionDevices;
 
 /**
  * Manages the streams of devices that serve sessions; see coordinator.proto. A device connects to
- * one replica, and the other replicas reach it through the {@link SessionExchange}.
+ * one replica of the coordinator, and the others reach it through the {@link SessionExchange}.
  */
 public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBase
     implements SessionDevices {
@@ -49,7 +49,7 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
   /** The timeout for a device's response, after which the request counts as lost. */
   private static final long ANSWER_S = 60;
 
-  /** The timeout for forwarded requests at shutdown, so that no device can block the exit. */
+  /** How long shutdown waits for requests from other replicas, so that no device can block it. */
   private static final long FINISH_S = 10;
 
   private static final String DEVICES = "session-devices";
@@ -81,7 +81,7 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
     notifier.on(SessionExchange.ANSWERED, exchange::onAnswered);
   }
 
-  /** Publishes this replica's devices to the other replicas, and reads theirs. */
+  /** Publishes the devices connected to this coordinator, and reads those of the other replicas. */
   public void shareDevices() {
     boolean changed = streamsChanged.getAndSet(false);
     elsewhere = exchange.share(own());
@@ -294,7 +294,7 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
       noteChange();
     }
 
-    /** Unregisters the stream and fails its pending requests. A retry can reuse the payment. */
+    /** Unregisters the stream and fails its pending requests. */
     private void gone() {
       Address device = seller.map(SessionSeller::device).orElse(Address.ZERO);
       if (streams.remove(device, this)) {

@@ -78,8 +78,8 @@ public class AcceptanceController {
     }
     database.run(tx -> {
       Jobs.lock(tx, jobId);
-      // Reject jobs whose billing the consumer has ended. Jobs paid by vouchers are exempt, because
-      // their acceptance pays only for the last seconds.
+      // Reject the acceptance if the consumer has ended the job's billing. This does not apply to
+      // jobs paid by vouchers, because their acceptance pays only for the last seconds.
       if (Billing.isAbandoned(tx, job)) {
         throw RefusedException.conflict(
             "ENDED_BY_WALLET", "The wallet has stopped this job, so its result is not paid for.");

@@ -55,7 +55,7 @@ public record ByteRange(long from, long to) {
     private static final long serialVersionUID = 1L;
   }
 
-  /** Documents the responses of a route that serves ranges. */
+  /** An annotation with the OpenAPI responses of a route that supports Range requests. */
   @Retention(RetentionPolicy.RUNTIME)
   @ApiResponse(
       responseCode = "200",

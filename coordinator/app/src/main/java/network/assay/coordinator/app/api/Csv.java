@@ -26,7 +26,7 @@ final class Csv {
     add(columns.toArray());
   }
 
-  /** Adds a line; null is an empty cell. */
+  /** Adds a row. A null value becomes an empty cell. */
   void add(@Nullable Object... cells) {
     out.append(Arrays.stream(cells).map(Csv::cell).collect(Collectors.joining(","))).append("\r\n");
   }
@@ -53,7 +53,7 @@ final class Csv {
         .body(out.toString().getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Documents a route that serves a table. */
+  /** An annotation with the OpenAPI response of a route that returns CSV. */
   @Retention(RetentionPolicy.RUNTIME)
   @ApiResponse(
       responseCode = "200",

@@ -90,7 +90,6 @@ public final class JobQueryService {
         });
   }
 
-  /** Returns the newest attempt's state and queue position, and whether it is finished. */
   Live live(Job job) {
     Attempt attempt = database.transaction(tx -> Jobs.attempts(tx, job.orderHash())).getLast();
     State state = state(attempt, chain.nowS());
@@ -121,7 +120,10 @@ public final class JobQueryService {
     return waits ? database.transaction(tx -> QueuePositions.place(tx, attempt.jobId())) : null;
   }
 
-  /** Derives the API's state. A reported job is FINAL after its challenge window. */
+  /**
+   * Maps an attempt to the state shown in the API. REPORTED becomes FINAL once the time for
+   * disputing the verdict has passed.
+   */
   private static State state(Attempt attempt, long nowS) {
     if (attempt.unplaced() != null) {
       return State.UNPLACED;
@@ -161,7 +163,7 @@ public final class JobQueryService {
         purchase);
   }
 
-  /** Returns a consumer's newest open orders, followed by its other newest orders. */
+  /** Returns a consumer's newest unsettled orders, followed by its newest settled orders. */
   public List<JobSummary> newest(Address consumer, int maxOfEach) {
     Map<Bytes32, Job> jobs = new LinkedHashMap<>();
     for (boolean onlyOpen : List.of(true, false)) {

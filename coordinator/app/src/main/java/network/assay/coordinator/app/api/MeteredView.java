@@ -7,7 +7,7 @@ import network.assay.coordinator.app.api.model.JobResponse.Metered;
 import network.assay.coordinator.app.store.ChainEvents.Dated;
 import network.assay.coordinator.app.store.JobEvent;
 
-/** Computes a per-second job's cost so far and the end of its funded time from its events. */
+/** Computes from a per-second job's chain events what it has cost, and when its funds run out. */
 final class MeteredView {
   private BigInteger price = BigInteger.ZERO;
   private BigInteger funded = BigInteger.ZERO;

@@ -41,6 +41,8 @@ public class NetworkController {
       Map<String, String> components) {}
 
   /**
+   * Creates the controller.
+   *
    * @param image the container image that the operator suggests; empty for none
    */
   public NetworkController(
@@ -59,7 +61,7 @@ public class NetworkController {
     return ResponseEntity.status(view.level().equals("DOWN") ? 503 : 200).body(view);
   }
 
-  /** Describes the network. Consumers should prefer the contract addresses in their own files. */
+  /** Describes the network. Clients should trust their own contract addresses over these. */
   @Operation(summary = "Contracts, fee and standing offers")
   @GetMapping("/v1/network")
   NetworkResponse network() {

@@ -74,7 +74,7 @@ public class ProblemHandler {
   @ExceptionHandler
   @Nullable ResponseEntity<ProblemJson> brokeOff(IOException e, HttpServletResponse response) {
     if (response.isCommitted()) {
-      return null; // The consumer stopped a stream, so there is no one to answer.
+      return null; // The response has already begun, so no error can be sent.
     }
     return answer(400, problem(400, "BODY_BROKE_OFF", "the request's body ended early"));
   }
@@ -100,7 +100,7 @@ public class ProblemHandler {
     };
   }
 
-  /** Logs an unexpected failure, and returns what the client may see of it. */
+  /** Logs an unexpected failure, and returns a generic error that hides its details. */
   public static RequestRefused internal(Exception e) {
     if (e instanceof StoreException || e instanceof DataAccessException) {
       LOG.warn("a request failed: {}", e.getMessage()); // No stack trace is needed for an outage.

@@ -38,7 +38,7 @@ public class StreamController {
 
   private static final int LINES_AT_ONCE = 500;
 
-  /** The polling interval, which covers lost notifications and keeps proxies from timing out. */
+  /** The polling interval. Polling makes up for lost notifications and prevents proxy timeouts. */
   private static final long LOOK_EVERY_MS = 2_000;
 
   private final Database database;
@@ -185,7 +185,7 @@ public class StreamController {
     }
   }
 
-  /** Sends the resource usage if it changed. A finished job's usage is in its receipt. */
+  /** Sends the resource usage if it has changed, unless the job is finished. */
   private Optional<Usage> usage(JobQueryService.Live live, Optional<Usage> told, SseEmitter out)
       throws IOException {
     Optional<Usage> now = database.transaction(tx -> Usage.of(tx, live.jobId()));

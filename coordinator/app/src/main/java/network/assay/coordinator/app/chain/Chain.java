@@ -65,7 +65,7 @@ public interface Chain extends DeviceUse, TokenLedger {
   /** Chain time: the newest block's timestamp, Unix seconds. */
   long nowS();
 
-  /** Postpones the slower polling of the chain that applies when idle. Makes no RPC request. */
+  /** Keeps polling the chain at the normal rate, not the slower idle rate. Makes no RPC request. */
   default void keepAwake() {}
 
   /** Returns the chain's block interval, from which callers derive timeouts. */
@@ -88,8 +88,7 @@ public interface Chain extends DeviceUse, TokenLedger {
   }
 
   /**
-   * Checks that the coordinator has gas. Call it before accepting a payment, or the order may
-   * stall.
+   * Checks that the coordinator has enough ETH for gas, without which a paid order would stall.
    *
    * @throws RefusedException with COORDINATOR_OUT_OF_GAS if it has too little
    */
@@ -99,7 +98,7 @@ public interface Chain extends DeviceUse, TokenLedger {
     return GasAllowance.UNLIMITED;
   }
 
-  /** Returns the highest fixed price that the provider's stake covers; empty for no limit. */
+  /** Returns the highest job price for which the provider has enough stake; empty for no limit. */
   default Optional<BigInteger> jobPriceMax(Address provider) {
     return Optional.empty();
   }
@@ -155,7 +154,7 @@ public interface Chain extends DeviceUse, TokenLedger {
   /** Returns the token allowance that the account has granted to the vault. */
   BigInteger vaultAllowance(Address account);
 
-  /** Returns the amount that {@code claim(account)} would add to the account's credit now. */
+  /** Returns the funds that {@code claim(account)} would make withdrawable for the account now. */
   BigInteger claimable(Address account);
 
   /** Simulates the call, and returns its revert error with arguments; empty on success. */
@@ -166,7 +165,7 @@ public interface Chain extends DeviceUse, TokenLedger {
 
   Committee committee(long epoch);
 
-  /** Returns the epoch of the committee that judges new jobs. */
+  /** Returns the epoch (term number) of the oracle committee that judges new jobs. */
   long currentEpoch();
 
   /** Returns whether the oracle's key was removed, which invalidates it in every epoch. */
@@ -188,8 +187,8 @@ public interface Chain extends DeviceUse, TokenLedger {
   }
 
   /**
-   * Builds the call that pays for an order and assigns it to the offer. For a metered job the call
-   * lacks the device's signature and reverts with WrongSigner, so it is useful only in simulation.
+   * Builds the call that pays for an order and assigns it to the offer. For a metered job, use the
+   * call only in simulation: it lacks the device's signed Accept and reverts with WrongSigner.
    */
   Call open(Order order, Payment payment, Offer offer, Signature offerSignature);
 
@@ -200,7 +199,6 @@ public interface Chain extends DeviceUse, TokenLedger {
   /** Builds the call that pays for an order without assigning it to an offer. */
   Call fund(Order order, Payment payment);
 
-  /** Returns the block's hash, or empty if the block does not exist yet. */
   Optional<Bytes32> blockHash(long block);
 
   /**
@@ -217,7 +215,9 @@ public interface Chain extends DeviceUse, TokenLedger {
 
   Call slash(long jobId, JobCard card, JobOutcome outcome);
 
-  /** Builds the call that frees a refunded job's stake lock; empty if the job has no lock. */
+  /**
+   * Builds the call that unlocks the provider's stake for a refunded job; empty if none is locked.
+   */
   default Optional<Call> releaseLock(long jobId, JobCard card) {
     return Optional.empty();
   }

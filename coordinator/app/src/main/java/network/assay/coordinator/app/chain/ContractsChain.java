@@ -62,8 +62,8 @@ public final class ContractsChain implements Chain, PaymentCalls {
   private static final int TX_INPUT_BYTES_MAX = 1 << 20;
 
   /**
-   * The assumed audit rate: every job. If audits detect half of all fraud (DETECTION_BPS), a
-   * provider's stake must be three times a job's price (BOND_BPS).
+   * The share of jobs assumed to be audited: 100 %. If audits detect half of all fraud
+   * (DETECTION_BPS), a provider's stake must be three times a job's price (BOND_BPS).
    */
   private static final int AUDIT_BPS = 10_000;
 
@@ -97,7 +97,6 @@ public final class ContractsChain implements Chain, PaymentCalls {
         Optional::empty);
   }
 
-  /** Reads the block interval and the market's fixed parameters from the chain. */
   public ContractsChain(
       RpcEndpoints rpc,
       AssayContracts contracts,
@@ -187,8 +186,8 @@ public final class ContractsChain implements Chain, PaymentCalls {
 
   @Override
   public void requireGas() {
-    // Check the sender's gas forecast, which includes pending transactions. Its balance may be out
-    // of date, so also check the balance on chain.
+    // First check the transaction sender's gas forecast, which includes pending transactions. The
+    // forecast may use an outdated balance, so then check the balance on chain.
     Optional<String> shortfall =
         outlook
             .get()
@@ -210,7 +209,7 @@ public final class ContractsChain implements Chain, PaymentCalls {
     }
     BigInteger priceMax =
         ask(() -> contracts.money().jobPriceMax(provider, AUDIT_BPS, DETECTION_BPS));
-    // If the network's fraud penalty is below BOND_BPS, the same stake backs a higher price.
+    // priceMax assumes a fraud penalty of BOND_BPS. A lower penalty allows a higher price.
     return Optional.of(
         priceMax
             .multiply(BigInteger.valueOf(BOND_BPS))
@@ -334,7 +333,7 @@ public final class ContractsChain implements Chain, PaymentCalls {
         }
         throw answer;
       } catch (ProtocolException e) {
-        return Optional.empty(); // A fallback function returned no data.
+        return Optional.empty(); // The token's fallback function ran and returned no data.
       }
     });
   }

@@ -24,9 +24,9 @@ public interface MeteredMarket extends DeviceUse {
    */
   Call topUp(TopUp topUp, JobCard card, Payment payment);
 
-  /** Builds the consumer's call that ends a running job or session after a short notice. */
+  /** Builds the call by which a consumer ends a running job or session after a notice period. */
   Call stop(long jobId);
 
-  /** Returns the largest further escrow amount that the provider's unlocked stake can back. */
+  /** Returns how much more job escrow the provider's unlocked stake is sufficient for. */
   BigInteger escrowCovered(Address provider);
 }

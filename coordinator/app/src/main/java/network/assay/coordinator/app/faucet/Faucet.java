@@ -36,10 +36,10 @@ public final class Faucet {
   /** The default number of addresses funded per hour on a development chain (1 ETH in total). */
   private static final int DEVELOPMENT_PER_HOUR = 100;
 
-  /** Outside development chains, one caller gets at most the hourly limit divided by this. */
+  /** Limits one caller to a tenth of the hourly quota, except on a development chain. */
   private static final int CALLER_SHARES = 10;
 
-  /** The faucet always leaves the coordinator enough gas for this many calls, to serve orders. */
+  /** The faucet keeps enough of the coordinator's ETH for this many transactions for orders. */
   private static final int CALLS_KEPT = 50;
 
   private static final long TIMEOUT_S = 30;
@@ -52,7 +52,6 @@ public final class Faucet {
     CompletableFuture<TxOutcome> submit(TxIntent intent);
   }
 
-  /** Builds the mint call ({@code MoneyCalls::faucet}), which only the test token supports. */
   @FunctionalInterface
   public interface Mint {
     TxIntent make(String id, Address to, BigInteger amount);

@@ -39,7 +39,7 @@ public record Figures(
     InferenceSales inference,
     BigInteger inferenceRefunded) {
 
-  /** The last block that was read, and its time. */
+  /** The last block that the statistics include, and its timestamp. */
   public record Through(long block, long atS) {}
 
   /**
@@ -80,7 +80,6 @@ public record Figures(
 
   private static final String SETTLED = " FROM network_settled WHERE ended_s>=? AND ended_s<? ";
 
-  /** Returns the last block that was read, or empty if none has been read yet. */
   public static Optional<Through> through(Transaction tx) {
     return tx.sql("SELECT block, at_s FROM network_through")
         .query((row, _) -> new Through(row.getLong(1), row.getLong(2)))
@@ -95,8 +94,8 @@ public record Figures(
   }
 
   /**
-   * Computes the statistics. Queries run before {@code devices} is first called, so the caller can
-   * compute that value in parallel.
+   * Computes the statistics. It calls {@code devices} only after running several other queries, so
+   * the caller can compute the device data in parallel.
    */
   static Figures of(Transaction tx, Span span, Through through, Supplier<DeviceUse> devices) {
     List<Step> steps = steps(tx, span);

@@ -44,7 +44,6 @@ public final class FiguresService {
 
   /** A requested period. By default it ends now, and covers up to 30 days. */
   public record Asked(Optional<Long> fromS, Optional<Long> toS) {
-    /** The default period, which ends at the newest block. */
     public static final Asked NEWEST = new Asked(Optional.empty(), Optional.empty());
   }
 
@@ -93,7 +92,7 @@ public final class FiguresService {
     return keep(new Nodes(asked, max), (tx, span, through) -> NodeLine.of(tx, span, max), asked);
   }
 
-  /** The jobs that the figures are computed from, newest first. */
+  /** Returns the settled jobs from which the statistics are computed, newest first. */
   public List<JobLine> jobs(
       Asked asked, Optional<Address> device, Optional<JobLine.Cursor> after, int max) {
     return keep(
@@ -140,7 +139,7 @@ public final class FiguresService {
   }
 
   /**
-   * Runs a custom query over the last 30 days, with the same cache and limits.
+   * Runs a caller's query for the last 30 days, with this service's cache and timeout.
    *
    * @param key the cache key, which must differ between different queries and result types
    */
@@ -178,7 +177,7 @@ public final class FiguresService {
     int _ = tx.sql("SET LOCAL statement_timeout='5s'").update();
     // Compiling these queries takes PostgreSQL longer than running them.
     int _ = tx.sql("SET LOCAL jit=off").update();
-    // Lets the sums by device fit in memory. Only one query runs at a time.
+    // Give PostgreSQL enough memory to aggregate by device. Few such queries run at once.
     int _ = tx.sql("SET LOCAL work_mem='64MB'").update();
     return tx;
   }
@@ -188,7 +187,7 @@ public final class FiguresService {
         "HISTORY_NOT_READ", "The chain's history has not been read yet. Retry shortly.");
   }
 
-  /** Resolves the period's defaults. Without an end, it includes the newest block. */
+  /** Fills in the period's missing start or end. The default end includes the newest block. */
   private static Span span(Transaction tx, Asked asked, long nowS) {
     long toS = asked.toS().orElse(nowS + 1);
     if (asked.fromS().isPresent()) {

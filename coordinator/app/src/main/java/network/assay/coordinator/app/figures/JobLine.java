@@ -11,7 +11,7 @@ import network.assay.coordinator.app.store.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A settled attempt that the statistics count, with the transactions that prove it.
+ * A settled job as listed in the statistics, with its transaction hashes for checking on chain.
  *
  * @param verdict {@code VerdictCode.code}, or 0 if the job had no verdict
  * @param work how the job was verified; null unless it was paid and not slashed

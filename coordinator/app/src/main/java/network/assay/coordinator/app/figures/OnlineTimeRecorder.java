@@ -12,8 +12,8 @@ import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.Transaction;
 
 /**
- * Records how long devices are connected to this coordinator with an offer. It uses chain time, to
- * be comparable with job durations. Others cannot verify these records.
+ * Records how long each device is connected to this coordinator and has an offer. It uses chain
+ * time, so that the records are comparable with job durations. Third parties cannot verify them.
  */
 public final class OnlineTimeRecorder {
   private final Database database;
@@ -21,7 +21,7 @@ public final class OnlineTimeRecorder {
   private final Supplier<Set<Address>> connected;
   private final Supplier<Set<Address>> sellingTokens;
 
-  /** For each device that was online at the last sample, the start of its current interval. */
+  /** For each device that was online at the last check, the chain time since when it is online. */
   private final Map<Address, Long> since = new HashMap<>();
 
   /**
@@ -42,7 +42,7 @@ public final class OnlineTimeRecorder {
     this.sellingTokens = sellingTokens;
   }
 
-  /** Takes one sample. It runs every few seconds, which sets the intervals' precision. */
+  /** Records which devices are online now. The time between calls sets the records' precision. */
   public void step() {
     Set<Address> here = connected.get();
     Set<Address> selling = new HashSet<>(sellingTokens.get());

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores each job's {@link JobTally}, with an undo log for chain reorganisations. */
 final class TallyRows {
-  /** The blocks kept in the undo log. This must exceed the deepest rollback of a chain follower. */
+  /** How many blocks the undo log covers. It must exceed the deepest chain rollback. */
   private static final int UNDO_BLOCKS = 6_000;
 
   private static final String PUT =

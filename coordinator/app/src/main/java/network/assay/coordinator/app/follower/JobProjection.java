@@ -64,7 +64,10 @@ public final class JobProjection {
     tell(ours, tx);
   }
 
-  /** Stores an unknown job if it is a retry of a known order, or a recoverable order. */
+  /**
+   * Stores an unknown job if it is a retry of a known order, or if {@code OrderRecovery} can
+   * restore its order. Returns whether the job was stored.
+   */
   private boolean adopt(JobEvent event, List<JobEvent> all, long atS, Transaction tx) {
     Bytes32 orderHash = Bytes32.fromHex(event.value("orderHash"));
     if (Jobs.find(tx, orderHash).isPresent()) {

@@ -13,9 +13,10 @@ import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.payment.AccountSignature;
 
 /**
- * The arguments decoded from a transaction that opened an order. The market's {@code open}, {@code
- * openAccepted} and {@code fund} begin with the Order, the payment and (except for fund) the Offer.
- * They are trusted only if their hashes match those in the events.
+ * The arguments decoded from a transaction that created an order's job. The arguments of the
+ * market's {@code open}, {@code openAccepted} and {@code fund} functions begin with the Order, the
+ * payment and (except for fund) the Offer. The Order and the Offer are trusted only if their hashes
+ * match those in the chain's events.
  *
  * @param offer the offer, if the calldata contains one with the expected hash
  * @param offerSignature the offer's signature, which only {@code open} contains
@@ -25,11 +26,7 @@ public record OpenCalldata(
   private static final int WORD = 32;
   private static final int SELECTOR = 4;
 
-  /**
-   * Decodes a transaction's calldata.
-   *
-   * @return empty if it does not open the order with this hash
-   */
+  /** Decodes a transaction's calldata. Returns empty unless it contains the given order. */
   public static Optional<OpenCalldata> parse(
       byte[] input, Bytes32 orderHash, Optional<Bytes32> offerHash, Eip712Domain market) {
     return single(input, orderHash, offerHash, market).or(() -> inBatch(input, orderHash, market));

@@ -27,14 +27,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends due transactions that anyone may send, but that nobody else is certain to send. Examples
- * are a job's expiry, a retry after a device's timeout, the slashing of stake after a FRAUD
- * verdict, and the claim of a consumer's refund.
+ * Queues the transactions that jobs need at certain times. Any account may send them, but no other
+ * party is certain to. Examples are a job's expiry, a retry after a device's timeout, the slashing
+ * of stake after a FRAUD verdict, and the claim of a consumer's refund.
  */
 public final class JobKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(JobKeeper.class);
 
-  /** The most open attempts processed in one step, earliest deadline first. */
+  /** The most unsettled attempts processed in one step, earliest deadline first. */
   private static final int OPEN_MAX = 2_000;
 
   /** After this many failures a transaction is not retried, and needs an operator. */
@@ -77,7 +77,7 @@ public final class JobKeeper {
     this.replicas = new ReplicaAssigner(database, chain, placer);
   }
 
-  /** Checks the open attempts once, and queues the transactions that are due. */
+  /** Checks the unsettled attempts once, and queues the transactions that are due. */
   public void step() {
     long nowS = chain.nowS();
     offerService.dropExpired(nowS);
@@ -134,7 +134,7 @@ public final class JobKeeper {
     }
   }
 
-  /** Returns whether an overdue job can be closed. A metered job must wait until closesAt. */
+  /** Returns whether an overdue job can be closed: a metered job only after its closesAt time. */
   private boolean isOver(Attempt attempt, long nowS) {
     return !JobIds.isMetered(attempt.jobId())
         || nowS > chain.metered().orElseThrow().job(attempt.jobId()).closesAt();
@@ -152,7 +152,8 @@ public final class JobKeeper {
           Jobs.giveUp(tx, attempt.jobId(), "the order's deadline passed before it was opened"));
       return;
     }
-    // Choose another offer if every OPEN transaction failed. This recovers from a crash.
+    // Choose another offer if every transaction that should have created the job has failed. The
+    // coordinator may have crashed before it could handle the failure.
     boolean refused =
         !isFunded
             && database.transaction(tx ->
@@ -247,7 +248,7 @@ public final class JobKeeper {
 
   private void enqueue(Attempt attempt, Kind kind, Call call) {
     if (kind != Kind.CLAIM && movedOn(attempt)) {
-      return; // The state has changed on chain, and that event is still to be read.
+      return; // The job's state on chain has changed, but that event has not been read yet.
     }
     boolean owed =
         database.transaction(tx -> {

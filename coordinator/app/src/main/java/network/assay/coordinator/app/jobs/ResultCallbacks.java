@@ -19,8 +19,8 @@ import network.assay.coordinator.app.store.Outbox.Kind;
 import network.assay.coordinator.app.store.Results;
 
 /**
- * Delivers final results to the contracts that ordered them, if the operator pays the gas. Anyone
- * else can deliver a result too, so giving up loses nothing.
+ * Delivers final results to the contracts that ordered them, within the operator's gas limit. Any
+ * account can send the delivery too, so the result is not lost if this class gives up.
  */
 final class ResultCallbacks {
   /** The most delivery transactions per job, because each one that fails wastes gas. */

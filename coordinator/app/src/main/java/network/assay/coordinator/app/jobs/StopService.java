@@ -26,9 +26,9 @@ import network.assay.coordinator.app.store.Rentals;
 import network.assay.coordinator.app.store.Transaction;
 
 /**
- * Stops orders on their consumer's signed request, so that no new work starts. Only the contract
- * can move the escrow. It refunds at once if the consumer cancels on chain before a device accepts,
- * and otherwise at the deadline, unless a device runs the job and delivers.
+ * Stops an order at its consumer's signed request, so that no new work starts. A stop moves no
+ * funds. The contract refunds the escrow at once if the consumer cancels on chain before a device
+ * accepts. Otherwise it refunds at the deadline, unless a device delivers the result.
  */
 public final class StopService {
   private final Database database;
@@ -93,7 +93,10 @@ public final class StopService {
     return database.transaction(tx -> apply(tx, job, false));
   }
 
-  /** Like {@link #stop}, but also ends billing and rejects new orders of its service or cluster. */
+  /**
+   * Like {@link #stop}, but also ends billing. If the order belongs to a service or a cluster,
+   * further orders for that service or cluster are rejected.
+   */
   public Stopped endBilling(Job job, AccountSignature signature) {
     requireSigned(job, StopRequest.endBillingText(job.orderHash()), signature);
     return database.transaction(tx -> apply(tx, job, true));
@@ -171,7 +174,7 @@ public final class StopService {
             + job.orderHash().hex();
   }
 
-  /** Cancels the attempt's OPEN transaction if possible, and returns whether none can be mined. */
+  /** Tries to cancel the transaction that creates the job. Returns true if it cannot be mined. */
   private static boolean isUnsent(Transaction tx, Attempt attempt, long nowMs) {
     return Outbox.withdraw(tx, attempt.jobId(), Kind.OPEN, Placer.STOPPED, nowMs)
         || (!Outbox.owes(tx, attempt.jobId(), Kind.OPEN)

@@ -14,12 +14,10 @@ import network.assay.contracts.protocol.Keccak;
  */
 public record Claim(String holder, Bytes32 root, Address consumer, long bytes) {
 
-  /** Creates the claim for a consumer's upload that no order uses yet. */
   public static Claim ofConsumer(Address consumer, Bytes32 root, long bytes) {
     return new Claim(consumerHolder(consumer), root, consumer, bytes);
   }
 
-  /** Creates the claim for a file of a job's result. */
   public static Claim ofResult(long jobId, Address consumer, Bytes32 root, long bytes) {
     return new Claim(resultHolder(jobId), root, consumer, bytes);
   }

@@ -9,7 +9,7 @@ import network.assay.coordinator.app.store.Transaction;
 
 /** Records the holders (such as an order or a job) of stored files, and sums sizes for quotas. */
 final class Holdings {
-  /** The advisory lock that serialises quota checks and the deletion of unheld objects. */
+  /** The advisory lock that serialises quota checks and the deletion of files without an owner. */
   private static final long LOCK = 0x6173_7361_796f_626aL;
 
   private Holdings() {}
@@ -18,7 +18,7 @@ final class Holdings {
     var _ = tx.sql("SELECT pg_advisory_xact_lock(?)", LOCK).query((_, _) -> true).optional();
   }
 
-  /** Returns whether the object is fully uploaded, or empty if the holder has no such object. */
+  /** Returns whether the file is fully uploaded, or empty if {@code holder} does not own it. */
   static Optional<Boolean> whole(Transaction tx, String holder, Bytes32 root) {
     return tx.sql(
             "SELECT whole FROM holdings JOIN objects USING (root) WHERE holder=? AND root=?",
@@ -78,7 +78,7 @@ final class Holdings {
     return tx.sql(sql, arguments).query(Long.class).optional().orElse(0L);
   }
 
-  /** Records the claim. It expires after {@code keep}, or has no expiry if that is zero. */
+  /** Records that the claim's holder owns the file, for {@code keep} (no expiry if it is zero). */
   static void put(Transaction tx, Claim claim, Duration keep) {
     tx.sql("INSERT INTO objects(root) VALUES (?) ON CONFLICT DO NOTHING", claim.root()).update();
     tx.sql(

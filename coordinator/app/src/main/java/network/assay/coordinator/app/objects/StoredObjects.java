@@ -20,8 +20,8 @@ import network.assay.coordinator.app.store.Transaction;
 
 /**
  * Manages objects: the large files of consumers and jobs. An object's size is checked before its
- * upload, and its content hash before it is served. It is deleted once no holder (such as an order
- * or a job) keeps it. Metadata is in the database, and content in the {@link ObjectStore}.
+ * upload, and its content hash before it is served. It is deleted once it has no holder (an owner
+ * such as an order or a job). Metadata is in the database, and content in the {@link ObjectStore}.
  */
 public final class StoredObjects implements AutoCloseable {
   /** The most bytes in one upload request. A larger object is sent in several parts. */
@@ -41,7 +41,10 @@ public final class StoredObjects implements AutoCloseable {
 
   private static final int DROPPED_AT_ONCE = 20;
 
-  /** The fewest bytes copied to other replicas at once. Each copy costs an object and a row. */
+  /**
+   * The least new data that an unfinished upload must have before it is copied to the shared store
+   * for other replicas. Each copy costs a stored object and a database row.
+   */
   private static final int SHARED_PART_BYTES_MIN = 1 << 20;
 
   /** How long an idle partial upload stays on local disk. Another replica may have finished it. */
@@ -86,7 +89,7 @@ public final class StoredObjects implements AutoCloseable {
         limits.volumeBytesPerDollar());
   }
 
-  /** Blocks other transactions from admitting objects or reserving space until this one ends. */
+  /** Takes the storage quota lock until the transaction ends. */
   public static void lock(Transaction tx) {
     Holdings.lock(tx);
   }
@@ -144,7 +147,7 @@ public final class StoredObjects implements AutoCloseable {
   private void requireRoom(Transaction tx, Claim claim, boolean waits) {
     if (claim.bytes() > 0
         && Holdings.counted(tx, claim.consumer(), claim.root()) == claim.bytes()) {
-      return; // One more order of the same file needs no space.
+      return; // The file already counts against this consumer's quota.
     }
     long reserved = Holdings.reserved(tx, claim.consumer());
     long own = Holdings.ofConsumer(tx, claim.consumer()) + reserved;
@@ -190,8 +193,8 @@ public final class StoredObjects implements AutoCloseable {
     if (!sharesParts) {
       return local;
     }
-    // Ignore a local file that is far ahead of the shared parts: another replica has discarded that
-    // upload.
+    // If the local file is much longer than the copy that the replicas share, another replica has
+    // discarded the upload. Ignore the local file in that case.
     long shared = parts.received(name);
     return local > shared && local - shared < SHARED_PART_BYTES_MIN ? local : shared;
   }
@@ -380,7 +383,7 @@ public final class StoredObjects implements AutoCloseable {
     Holdings.release(tx, holder);
   }
 
-  /** Removes expired claims, and deletes a batch of the objects that have no holder. */
+  /** Removes expired ownership records, and deletes a batch of objects that have no owner. */
   public void sweep() {
     database.run(tx -> {
       Holdings.lock(tx);

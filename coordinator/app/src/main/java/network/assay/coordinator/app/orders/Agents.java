@@ -20,7 +20,7 @@ public interface Agents {
   /** Asks the job's device to sign an Accept. A missing response delays the job only briefly. */
   void ask(long jobId);
 
-  /** Returns whether the agent can be asked about a metered job, here or through a replica. */
+  /** Returns whether a request to accept a metered job may reach the device's agent. */
   default boolean reachesMetered(Address device) {
     return isConnected(device);
   }

@@ -17,7 +17,6 @@ public final class Deposits {
 
   private Deposits() {}
 
-  /** Returns the deployment's deposit address scheme, or empty if it has none. */
   public static Optional<DepositAddresses> of(Deployment at) {
     return at.find("DepositFactory")
         .flatMap(
@@ -39,8 +38,8 @@ public final class Deposits {
   }
 
   /**
-   * Returns the most that an order not yet on chain can pay: its amount, capped by the balance of
-   * its deposit address if it uses one. The market takes only the job's price from that address.
+   * Returns the most that an order can pay before it is on chain. This is the order's amount,
+   * capped at the balance of its deposit address if it has one.
    */
   public static BigInteger payable(Chain chain, Job job) {
     Order order = job.order();

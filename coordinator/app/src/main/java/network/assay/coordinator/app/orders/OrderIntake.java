@@ -52,17 +52,20 @@ import network.assay.coordinator.match.Placement;
 import network.assay.coordinator.match.Request;
 
 /**
- * Validates and accepts orders. All checks run before any chain transaction. An accepted order and
- * the transaction that opens it are stored durably before the consumer gets a response.
+ * Validates and accepts orders. All checks run before any chain transaction. The order and the
+ * transaction that creates its job are stored durably before the consumer gets a response.
  */
 public final class OrderIntake {
   /** The most retries with another offer. Each costs a simulated call on the chain. */
   private static final int OFFERS_TRIED_MAX = 3;
 
-  /** How long an order waits for its device's signed Accept, which saves a separate transaction. */
+  /**
+   * How long an order waits for its device's signed Accept. If the Accept arrives in time, one
+   * transaction both creates and starts the job.
+   */
   public static final Duration ACCEPT_WAIT = Duration.ofMillis(2_500);
 
-  /** The wait for a metered job's Accept, without which the job cannot be opened. */
+  /** How long a metered job waits for its device's signed Accept, which it needs to start. */
   public static final Duration METERED_ACCEPT_WAIT = Duration.ofSeconds(10);
 
   /** The most orders in one database transaction, which holds all their inputs in memory. */
@@ -113,7 +116,6 @@ public final class OrderIntake {
     this.wake = wake;
   }
 
-  /** Wakes the sender, so that queued transactions are sent at once. */
   public void wake() {
     wake.run();
   }
@@ -156,8 +158,8 @@ public final class OrderIntake {
                 spec.replicas().isPresent()
                     ? fund(s, orderHash, spec.replicas().get(), nowS)
                     : placeWithStorage(s, orderHash, spec, nowS, payable));
-    // The consumer may have stopped the order's service or cluster meanwhile. The order is then
-    // rejected, so the consumer pays for no usage and the escrow is refunded.
+    // Check again: the consumer may have stopped the order's service or cluster meanwhile. If so,
+    // the order is rejected, no usage is charged, and the escrow is refunded.
     requireNotEnded(s.order().consumer(), spec);
     return taken;
   }
@@ -218,8 +220,8 @@ public final class OrderIntake {
   }
 
   /**
-   * Funds one copy of a job that several providers run. Their devices are chosen at random once all
-   * copies are funded.
+   * Accepts the order for one replica of a job that several providers run, and queues its payment.
+   * The devices are chosen at random once all replicas are paid for.
    */
   private Taken fund(Submission s, Bytes32 orderHash, Replicas replicas, long nowS) {
     ReplicaGroup group = ReplicaGroup.of(s.order(), replicas, chain.deployment().marketDomain());
@@ -257,13 +259,13 @@ public final class OrderIntake {
     return new Taken(orderHash, job.jobId(), fresh);
   }
 
-  /** Restores a recovered order's specification and input from the consumer's resubmission. */
+  /** Restores the specification and input that the database lost, from a resubmitted order. */
   private void restore(Submission s, Bytes32 orderHash) {
     JobSpec _ = OrderRules.content(s);
     database.run(tx -> Recovery.restore(tx, orderHash, s.spec(), s.input()));
   }
 
-  /** Checks the order and its payment on chain, and returns the most that it can pay. */
+  /** Checks the order and its payment on chain, and returns the most that the order can pay. */
   private BigInteger askChain(Submission s, Bytes32 orderHash) {
     Order order = s.order();
     int unit = s.unit();
@@ -385,11 +387,12 @@ public final class OrderIntake {
     return new Taken(orderHash, job.jobId(), fresh[0]);
   }
 
-  /** Builds the opening call and simulates it, to find a rejection before paying for gas. */
+  /** Builds the call that creates the job, and simulates it to detect a revert at no gas cost. */
   private Call openCall(Submission s, Standing offer) {
     Call call = chain.open(s.order(), s.payment(), offer.offer(), offer.signature());
     Optional<String> why = chain.wouldRevert(call);
-    // A metered job has no Accept yet, so WrongSigner means that the earlier checks passed.
+    // The device has not signed a metered job's Accept yet, so WrongSigner is expected. It shows
+    // that the contract's earlier checks passed.
     boolean onlyUnaccepted =
         s.unit() != Offer.FIXED && why.filter(w -> w.startsWith("WrongSigner")).isPresent();
     if (why.isPresent() && !onlyUnaccepted) {

@@ -131,7 +131,7 @@ public final class OrderRules {
     }
   }
 
-  /** Checks that the workload supports the grade, as the job could not be settled otherwise. */
+  /** Checks that the job's workload supports the requested verification grade. */
   static void fits(JobSpec spec, Grade grade) {
     if (spec.container().isPresent() && spec.isAttestedContainer() != (grade == Grade.ATTESTED)) {
       throw malformed(

@@ -33,17 +33,14 @@ import network.assay.coordinator.match.Placement;
 import network.assay.coordinator.match.Request;
 
 /**
- * Quotes a job's price, and reserves capacity for the job for a minute. This reservation, called a
- * hold, ends earlier if a paid order finds no other capacity, so that free quotes cannot block the
- * market.
+ * Quotes a job's price, and reserves capacity for the job for a minute. A paid order that finds no
+ * other capacity cancels the reservation, so that free quotes cannot block the market.
  */
 public final class QuoteService {
   /** A quote's lifetime, which gives a user time to read and sign it. */
   public static final long VALID_S = 60;
 
-  /**
-   * The lifetime of the provider list for a replicated job. The user must sign once per replica.
-   */
+  /** How long a replicated job's provider list is valid. It allows time to sign each replica. */
   private static final long LISTED_S = 180;
 
   private static final int ATTEMPTS = 2;
@@ -106,9 +103,9 @@ public final class QuoteService {
       Order order, OfferView offer, long nowS, Quote terms, Bytes32 digest, Signature signature) {}
 
   /**
-   * Quotes a matching offer, and holds its capacity.
+   * Quotes a matching offer, and reserves its capacity.
    *
-   * @param holder identifies the client, such as by IP address, to limit its number of holds
+   * @param holder identifies the client, such as by IP address, to limit its reservations
    * @throws RefusedException with NO_OFFER, which says what would have matched
    */
   public Quoted quote(Ask ask, String holder) {
@@ -143,7 +140,7 @@ public final class QuoteService {
   }
 
   /**
-   * Replaces a quote. The old hold is released first, so that it cannot block the new one.
+   * Replaces a quote. Its reservation is released first, so that it cannot block the new quote.
    *
    * @param before the digest of the old quote
    * @throws RefusedException as {@link #quote}
@@ -265,7 +262,10 @@ public final class QuoteService {
     return clamp(Math.max(atLeast(RUN_BLOCKS, windows.runS()), neededS(spec)));
   }
 
-  /** Returns the run window plus time to free GPUs and pull the image, within the offer's limit. */
+  /**
+   * Returns the job's run window. For a fixed-price job it includes time to free the GPUs and pull
+   * the image, and is capped at the offer's maximum duration.
+   */
   private long runS(Ask ask, JobSpec spec, Offer offer) {
     boolean pulls = spec.container().filter(job -> !job.imageName().isEmpty()).isPresent();
     return ask.unit() == Offer.FIXED
@@ -295,9 +295,9 @@ public final class QuoteService {
     return new Quoted(order, offer, nowS, terms, digest, sign.apply(digest));
   }
 
-  /** Returns a container's time limit plus a margin for the job's other steps, or else 0. */
+  /** Returns a container's time limit plus a margin for other steps; 0 for non-container jobs. */
   private long neededS(JobSpec spec) {
-    // If the job is paid on delivery, the agent stops it one margin early, so add a second.
+    // The agent stops a job that is paid on delivery one margin early, so it needs two margins.
     int margins = spec.has(ContainerFeature.PAID_ON_DELIVERY) ? 2 : 1;
     return spec.container()
         .map(job -> job.limits().timeS() + margins * atLeast(RUN_BLOCKS, OVERHEAD_S))

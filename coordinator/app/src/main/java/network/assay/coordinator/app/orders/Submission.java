@@ -47,7 +47,6 @@ public record Submission(
     this(spec, input, order, payment, Bytes32.ZERO, HardwareAsk.ANY, 0);
   }
 
-  /** Creates the submission of an order that its consumer has already funded on chain. */
   public static Submission funded(byte[] spec, byte[] input, Order order, HardwareAsk hardware) {
     return new Submission(
         spec, input, order, new Payment(0, 0, Signature.NONE), Bytes32.ZERO, hardware, 0);
@@ -61,7 +60,6 @@ public record Submission(
     return payment.signed().equals(AccountSignature.NONE) && !isDeposit();
   }
 
-  /** Whether the order is paid by a transfer to its deposit address. */
   boolean isDeposit() {
     return order.lane() == PaymentMethods.DEPOSIT;
   }

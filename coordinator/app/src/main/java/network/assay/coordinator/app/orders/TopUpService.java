@@ -53,7 +53,6 @@ public final class TopUpService {
    */
   public record Asked(BigInteger funded, BigInteger amount, Payment payment) {}
 
-  /** Rejects a fixed-price job, which cannot be topped up. */
   public void requireMetered(Job job) {
     if (!job.isMetered()) {
       throw conflict(
@@ -72,7 +71,7 @@ public final class TopUpService {
     take(job, asked, Relay.TOP_UP);
   }
 
-  /** Queues a top-up. {@code relay} is the type of call to charge to the wallet's gas quota. */
+  /** Validates and queues a top-up. {@code relay} is its category in the consumer's gas quota. */
   public void take(Job job, Asked asked, Relay relay) {
     long jobId = job.jobId();
     JobState state = database.transaction(tx -> Jobs.attempt(tx, jobId)).orElseThrow().state();
@@ -96,8 +95,8 @@ public final class TopUpService {
   }
 
   /**
-   * Derives a unique outbox key from the start of the payment's signature. A contract wallet's
-   * signatures may all start alike, so they are hashed first.
+   * Derives an id for the outbox entry from the first 16 bytes of the payment's signature. A
+   * contract wallet's signatures may all have the same prefix, so they are hashed first.
    */
   private static String key(TopUp topUp, Payment payment) {
     String unique =

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The durable queue of chain transactions to send. An entry and its calldata are written in the
- * same database transaction as the decision to send it. The sender's journal sends each key only
- * once, so a crash neither loses nor duplicates a transaction.
+ * same database transaction as the decision to send it. Each entry has a unique key and is sent
+ * only once, so a crash neither loses nor duplicates a transaction. A coordinator claims an entry
+ * (reserves it for a limited time) before it sends the transaction.
  */
 public final class Outbox {
   private Outbox() {}
 
-  /** What a transaction is for. */
   public enum Kind {
     OPEN,
     JOIN,
@@ -42,7 +42,7 @@ public final class Outbox {
     RELEASE_LOCK
   }
 
-  /** A transaction to send. Its {@code key} is never reused. */
+  /** A transaction to send. Its {@code key} is its unique id in the outbox, and is never reused. */
   public record Entry(String key, Kind kind, long jobId, Call call) {}
 
   private static Entry read(ResultSet row) throws SQLException {
@@ -81,19 +81,15 @@ public final class Outbox {
   }
 
   /**
-   * Replaces the call of the job's delayed transaction of this kind, and makes it due at once.
+   * Replaces the call of the job's delayed transaction of this kind, and ends the delay.
    *
-   * @return false if there is none, or if a sender has ever claimed it
+   * @return false if there is none, or if a coordinator has already picked it up for sending
    */
   public static boolean replace(Transaction tx, long jobId, Kind kind, Call call) {
     return replace(tx, jobId, kind, call, Duration.ZERO);
   }
 
-  /**
-   * Replaces the call of a delayed, never claimed transaction, and restarts its delay.
-   *
-   * @param wait the new delay; zero for none
-   */
+  /** Like the overload without {@code wait}, but delays the transaction again by {@code wait}. */
   public static boolean replace(Transaction tx, long jobId, Kind kind, Call call, Duration wait) {
     return tx.sql(
                 "UPDATE outbox SET target=?, calldata=?,"
@@ -110,9 +106,9 @@ public final class Outbox {
   }
 
   /**
-   * Cancels the job's transactions of this kind that no sender has ever claimed.
+   * Cancels the job's transactions of this kind that no coordinator has picked up for sending.
    *
-   * @return false if there were none; a claimed transaction may still be sent
+   * @return whether any were cancelled
    */
   public static boolean withdraw(Transaction tx, long jobId, Kind kind, String reason, long nowMs) {
     return tx.sql(
@@ -140,12 +136,15 @@ public final class Outbox {
         > 0;
   }
 
-  /** A claimed transaction. {@code claim} is the fencing token for recording its outcome. */
+  /**
+   * An entry that this coordinator has reserved for sending. {@code claim} counts the entry's
+   * reservations, so that a coordinator whose reservation was taken over cannot record a result.
+   */
   public record Claimed(Entry entry, long claim) {}
 
   /**
-   * Claims due transactions that have no active claim, oldest first. Another coordinator can take
-   * over a claim that is not renewed within its term.
+   * Reserves due transactions for sending, oldest first, and skips those already reserved. Another
+   * coordinator can take over a reservation that is not renewed within {@code term}.
    *
    * @param holder the unique id of this process
    */
@@ -165,7 +164,7 @@ public final class Outbox {
         .list();
   }
 
-  /** Extends the holder's claims on these keys by another term. */
+  /** Makes the holder's reservations of these outbox entries last for {@code term} from now. */
   public static void renew(Transaction tx, String holder, Duration term, Collection<String> keys) {
     tx.sql(
             "UPDATE outbox SET claimed_until=clock_timestamp() + ? * interval '1 millisecond'"
@@ -183,11 +182,7 @@ public final class Outbox {
         .update();
   }
 
-  /**
-   * The outcome of a transaction so far.
-   *
-   * @param state DUE, DONE or FAILED
-   */
+  /** The outcome of a transaction so far. Its {@code state} is DUE, DONE or FAILED. */
   public record End(String state, @Nullable String txHash, @Nullable String reason) {}
 
   public static Optional<Entry> find(Transaction tx, String key) {
@@ -243,10 +238,9 @@ public final class Outbox {
         .size();
   }
 
-  /** A claimed entry and the hash of its mined transaction. */
   public record Done(Claimed claimed, String txHash) {}
 
-  /** Marks mined transactions as DONE, except those whose claim was taken over meanwhile. */
+  /** Marks mined transactions as DONE, except those that another coordinator has taken over. */
   public static void done(Transaction tx, List<Done> all, long nowMs) {
     tx.batch(
         "UPDATE outbox SET state='DONE', tx_hash=?, done_at_ms=?"
@@ -258,7 +252,7 @@ public final class Outbox {
             });
   }
 
-  /** Marks a transaction as FAILED. Returns false if its claim was taken over meanwhile. */
+  /** Marks a transaction as FAILED. Returns false if another coordinator has taken it over. */
   public static boolean failed(
       Transaction tx, Claimed claimed, @Nullable String txHash, String reason, long nowMs) {
     return tx.sql(

@@ -120,7 +120,6 @@ public final class Payments {
     return tx.sql(ROW + "WHERE order_hash=?", orderHash).query((row, _) -> read(row)).optional();
   }
 
-  /** Finds a payment by the identifier that its payer gave it. */
   public static Optional<Payment> named(Transaction tx, Address payer, String identifier) {
     return tx.sql(ROW + "WHERE payer=? AND identifier=?", payer, identifier)
         .query((row, _) -> read(row))
@@ -133,12 +132,12 @@ public final class Payments {
         .list();
   }
 
-  /** Returns the payments that are refundable now, except those refused for this reason. */
+  /** Returns the payments that are refundable now, except those rejected with {@code reason}. */
   public static List<Payment> refundableExcept(Transaction tx, String reason, long nowS, int max) {
     return refundable(tx, "(state<>'REFUSED' OR reason IS DISTINCT FROM ?)", reason, nowS, max);
   }
 
-  /** Returns the payments refused for this reason that became refundable before this time. */
+  /** Returns payments rejected with {@code reason} that were refundable before {@code beforeS}. */
   public static List<Payment> refundableRefused(
       Transaction tx, String reason, long beforeS, int max) {
     return refundable(tx, "state='REFUSED' AND reason=?", reason, beforeS, max);

@@ -30,8 +30,8 @@ public final class QueuePositions {
   }
 
   /**
-   * Returns an attempt's position. An attempt outside the queue has a node and waits only for its
-   * transaction, so its estimate is the median wait of recent orders.
+   * Returns an attempt's queue position and estimated wait. An attempt that is not queued already
+   * has a node, so it gets position 0 and the median wait of recent orders.
    */
   public static Place place(Transaction tx, long jobId) {
     return tx.sql("SELECT position, estimate_ms FROM queue WHERE job_id=?", jobId)

@@ -9,16 +9,16 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * Stores holds (capacity reserved for unpaid quotes), which coordinators on one database share. A
- * paid order does not depend on its hold, so these rows need not survive a database crash.
+ * Stores the capacity reservations of unpaid quotes, for all coordinators on the database. A paid
+ * order does not need its reservation, so these rows need not survive a database crash.
  */
 public final class QuoteRows {
   private QuoteRows() {}
 
   /**
-   * A quote's hold on a device's capacity.
+   * The reservation of a device's capacity for a price quote.
    *
-   * @param leftMs the time until the hold expires, by the database's clock
+   * @param leftMs the time until the reservation expires, by the database's clock
    */
   public record Row(Bytes32 digest, Address device, String holder, int places, long leftMs) {}
 
@@ -53,7 +53,6 @@ public final class QuoteRows {
     return tx.sql(ROW + " AND digest=?", digest).query((row, _) -> read(row)).optional();
   }
 
-  /** Returns unexpired holds, earliest expiry first. */
   public static List<Row> all(Transaction tx, int max) {
     return tx.sql(ROW + " ORDER BY until_at LIMIT ?", max).query((row, _) -> read(row)).list();
   }

@@ -11,14 +11,14 @@ public final class Recovery {
   private Recovery() {}
 
   /**
-   * Records the chain head at start-up. Unknown orders of this coordinator up to that block are
-   * adopted from the chain, because the database may be empty or restored from an older backup.
+   * Records the latest block at start-up. This coordinator's orders up to that block are recovered
+   * from the chain if they are missing, as the database may be empty or an old backup.
    */
   public static void begin(Transaction tx, long head) {
     tx.sql("UPDATE served SET rebuild_to=greatest(rebuild_to, ?)", head).update();
   }
 
-  /** Returns the last block from which orders missing in the database are recovered, or -1. */
+  /** Returns the block up to which missing orders are recovered from the chain, or -1 if unset. */
   public static long rebuildTo(Transaction tx) {
     return tx.sql("SELECT rebuild_to FROM served")
         .query((row, _) -> row.getLong(1))
@@ -32,7 +32,7 @@ public final class Recovery {
     Jobs.insertAttempt(tx, job.jobId(), job.orderHash(), job.attempt());
   }
 
-  /** Returns the device's jobs whose specification is missing, which its agent can supply. */
+  /** Returns the device's jobs whose specification is missing. The device's agent has a copy. */
   public static List<Long> wanted(Transaction tx, Address device) {
     return tx.sql(
             "SELECT job_id FROM attempts JOIN jobs USING (order_hash)"
@@ -42,7 +42,6 @@ public final class Recovery {
         .list();
   }
 
-  /** Whether the order's specification is still missing. */
   public static boolean wantsSpec(Job job) {
     return job.spec().length == 0;
   }

@@ -15,8 +15,8 @@ public final class Results {
   public record Result(WorkCommit commit, Signature signature, byte[] ciphertext) {}
 
   /**
-   * Stores a job's result, replacing an earlier one. A device may revise its result before the
-   * report. After the report, the caller must accept only the reported result.
+   * Stores a job's result, replacing an earlier one, as a device may revise it until the oracles
+   * report a verdict. After that, the caller must store only the result that the verdict names.
    */
   public static void put(Transaction tx, Result result, Bytes32 root, long nowMs) {
     tx.sql(
@@ -45,7 +45,7 @@ public final class Results {
         .optional();
   }
 
-  /** Returns the {@code resultHash} that the oracles' verdict has for the committed result. */
+  /** Computes the hash by which a verdict ({@code resultHash}) identifies the committed result. */
   public static Bytes32 hash(WorkCommit commit) {
     return PackedVerdict.resultHash(commit.ciphertextRoot(), commit.plaintextRoot());
   }

@@ -74,7 +74,6 @@ public final class SessionRows {
         row.getLong(14));
   }
 
-  /** Stores a new session. Returns false if it already exists. */
   public static boolean add(Transaction tx, Session s, long nowMs) {
     return tx.sql(
                 "INSERT INTO sessions(job_id, consumer, device, acceptor, model, price, funded,"
@@ -105,7 +104,6 @@ public final class SessionRows {
         .list();
   }
 
-  /** The number of a device's sessions that are open or being opened. */
   public static int countLive(Transaction tx, Address device) {
     return tx.sql(
             "SELECT count(*) FROM sessions WHERE state IN ('OPENING', 'OPEN') AND device=?", device)
@@ -122,7 +120,7 @@ public final class SessionRows {
         .update();
   }
 
-  /** Records that a claim transaction was queued for the vouchers up to number {@code ticket}. */
+  /** Records that a transaction was queued to redeem the vouchers up to number {@code ticket}. */
   public static void claimed(Transaction tx, long jobId, long ticket) {
     tx.sql("UPDATE sessions SET claimed=greatest(claimed, ?) WHERE job_id=?", ticket, jobId)
         .update();
@@ -146,8 +144,8 @@ public final class SessionRows {
   }
 
   /**
-   * Locks the sessions in id order and applies the operations, so that coordinators on one database
-   * neither accept a ticket twice nor deadlock.
+   * Locks the sessions in id order and applies the operations, so that coordinators that share the
+   * database neither accept a voucher twice nor deadlock.
    */
   private static List<Boolean> takeAll(Transaction tx, List<Taking> all) {
     Map<Long, Session> rows = new LinkedHashMap<>();
