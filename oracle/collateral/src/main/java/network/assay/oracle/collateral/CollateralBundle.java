@@ -38,7 +38,6 @@ public final class CollateralBundle {
 
   private CollateralBundle() {}
 
-  /** Encodes a bundle. The same items always give the same bytes. */
   public static byte[] encode(List<CollateralItem> items) {
     List<CollateralItem> sorted = sorted(items);
     long total = MAGIC.length + 4L + HASH;
@@ -75,7 +74,7 @@ public final class CollateralBundle {
     return sorted;
   }
 
-  /** Writes a bundle atomically. */
+  /** Writes a bundle atomically. The same items always give the same bytes. */
   public static void write(Path file, List<CollateralItem> items) {
     try {
       ItemFile.writeAtomically(file, encode(items));
@@ -169,8 +168,8 @@ public final class CollateralBundle {
   }
 
   /**
-   * Derives an item's kind, key and validity from its content instead of trusting the bundle. The
-   * exception is an NVIDIA manifest's key, which is not part of its content.
+   * Derives an item's kind, lookup key and validity from its content instead of trusting the
+   * bundle. An NVIDIA manifest keeps the bundle's lookup key, which its content does not include.
    */
   private static CollateralItem reinspect(CollateralItem claimed, Instant now) {
     CollateralItem found = Inspector.inspect(claimed.raw(), claimed.source(), now);

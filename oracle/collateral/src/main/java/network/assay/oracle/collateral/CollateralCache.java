@@ -58,7 +58,6 @@ public final class CollateralCache implements AutoCloseable {
     }
   }
 
-  /** An item's metadata in the index. */
   public record Entry(
       Collateral.Kind kind,
       String key,

@@ -103,7 +103,6 @@ public record CollateralItem(
     return this;
   }
 
-  /** Returns a copy with a different kind and key. */
   public CollateralItem as(Collateral.Kind otherKind, String otherKey) {
     return new CollateralItem(otherKind, otherKey, validity, source, raw, issuerChain);
   }
@@ -115,7 +114,6 @@ public record CollateralItem(
     return new CollateralItem(kind, key, validity, source, raw, all);
   }
 
-  /** Converts this item to the verifier's type. */
   public Collateral.Item forVerifier() {
     return Collateral.Item.of(kind, key, raw.clone(), issuerChain);
   }

@@ -39,7 +39,7 @@ import tools.jackson.databind.json.JsonMapper;
  * signatures, because the verifier does that on every use.
  */
 public final class Inspector {
-  /** The assumed validity of a CRL without nextUpdate: vendors' usual publication interval. */
+  /** The validity assumed for a CRL without nextUpdate. Vendors usually publish CRLs monthly. */
   private static final Duration OPEN_CRL = Duration.ofDays(30);
 
   /** The assumed validity of an OCSP response without nextUpdate, which RFC 6960 allows. */
@@ -117,7 +117,6 @@ public final class Inspector {
     throw unknown();
   }
 
-  // --- Intel's JSON ---
 
   private static CollateralItem json(byte[] raw, String source) {
     JsonNode tree;
@@ -164,7 +163,6 @@ public final class Inspector {
     return value.stringValue();
   }
 
-  // --- NVIDIA's XML ---
 
   /** Identifies an NVIDIA manifest by the tagId in its root tag, without parsing the XML. */
   private static CollateralItem rim(byte[] raw, String source, Instant now) {
@@ -185,11 +183,10 @@ public final class Inspector {
     return new CollateralItem(Kind.NVIDIA_RIM, id, new Validity(from, now.plus(RIM)), source, raw);
   }
 
-  // --- X.509 ---
 
   private static final String LIST = "-----BEGIN X509 CRL-----";
 
-  /** Reads PEM certificates, or one PEM CRL, which is stored as DER. */
+  /** Parses PEM input that holds either certificates or one CRL. A CRL is converted to DER. */
   private static CollateralItem pem(byte[] raw, String source) throws IOException {
     String text = new String(raw, StandardCharsets.US_ASCII).strip();
     int end = text.indexOf("-----END X509 CRL-----");

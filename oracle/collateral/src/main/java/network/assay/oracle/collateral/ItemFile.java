@@ -55,14 +55,22 @@ final class ItemFile {
     return out.array();
   }
 
-  /** Writes durably by renaming a temporary file. The cache removes any that a crash leaves. */
+  /**
+   * Writes a file atomically and durably, by renaming a temporary file. If a crash leaves the
+   * temporary file in the cache's folder, the cache deletes it when it is next opened.
+   */
   static void writeAtomically(Path target, byte[] bytes) throws IOException {
     Path temporary = target.resolveSibling(target.getFileName() + UNFINISHED);
     AtomicWriter.with(FLUSH_FILE, FLUSH_FOLDER)
         .writeThrough(temporary, target, draft -> Files.write(draft, bytes));
   }
 
-  /** A parsed header, with the lengths of the chain's parts and its own length in bytes. */
+  /**
+   * A parsed header.
+   *
+   * @param chain the length in bytes of each part of the issuer chain
+   * @param bytes the length of the header, including its magic string and length field
+   */
   record Header(CollateralCache.Entry entry, List<Integer> chain, int bytes) {
     int chainBytes() {
       return chain.stream().mapToInt(Integer::intValue).sum();

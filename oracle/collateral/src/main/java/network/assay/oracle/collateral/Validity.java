@@ -22,7 +22,10 @@ public record Validity(Instant from, Instant until) {
     return !at.isBefore(from) && !at.isAfter(until);
   }
 
-  /** Returns the intersection of both periods, or just the later start if they are disjoint. */
+  /**
+   * Returns the intersection of both periods. If they do not overlap, returns a period that begins
+   * and ends at the later of their start times.
+   */
   Validity and(Validity other) {
     Instant start = from.isAfter(other.from) ? from : other.from;
     Instant end = until.isBefore(other.until) ? until : other.until;

@@ -88,19 +88,17 @@ public final class AmdKds {
     return item(Kind.AMD_VCEK, HexFormat.of().formatHex(chipId), uri);
   }
 
-  /** Fetches a product's intermediate and root certificates. */
   public CollateralItem chain(Signer signer, Product product) {
     URI uri = at.amd().resolve("/" + signer + "/v1/" + product + "/cert_chain");
     return item(Kind.AMD_CERT_CHAIN, product.key(), uri);
   }
 
-  /** Fetches the revocation list of a product's root. */
   public CollateralItem crl(Signer signer, Product product) {
     URI uri = at.amd().resolve("/" + signer + "/v1/" + product + "/crl");
     return item(Kind.AMD_CRL, product.key(), uri);
   }
 
-  /** Fetches a product's certificate chain and revocation list. */
+  /** Fetches the certificate chain and the revocation list of a CPU product line. */
   public List<CollateralItem> product(Signer signer, Product product) {
     return List.of(chain(signer, product), crl(signer, product));
   }

@@ -27,7 +27,7 @@ public record Backoff(int triesMax, Duration first, Duration waitMax) {
     }
   }
 
-  /** Returns the delay before the next attempt, after {@code tries} failures (at least 1). */
+  /** Returns the delay before the next attempt. {@code tries} counts the failures, from 1. */
   Duration after(int tries) {
     Duration wait = first.multipliedBy(1L << Math.min(tries - 1, 20));
     return wait.compareTo(waitMax) > 0 ? waitMax : wait;

@@ -87,7 +87,8 @@ public final class EvidenceQuestions {
 
   private void amd(Need.Amd need, List<Question> into) {
     AmdKds.Signer signer = need.vlek() ? AmdKds.Signer.vlek : AmdKds.Signer.vcek;
-    // A version 2 report does not name its CPU generation. Only Milan and Genoa produce it.
+    // An SNP report of version 2 does not name its CPU generation, so try both generations that
+    // produce that version.
     List<SnpProduct> products =
         need.product().map(List::of).orElse(List.of(SnpProduct.MILAN, SnpProduct.GENOA));
     if (need.vlek()) {
@@ -119,7 +120,7 @@ public final class EvidenceQuestions {
     throw last == null ? new CollateralException("WRONG_CHIP", "no product", "one") : last;
   }
 
-  /** Fetches a manifest and the OCSP status of its signers, trying each candidate id in turn. */
+  /** Fetches an NVIDIA manifest by the first id that works, and its signers' OCSP status. */
   private List<CollateralItem> manifest(Need.Manifest need, List<String> notes) {
     CollateralItem found = first(need.ids());
     List<CollateralItem> all = new ArrayList<>(List.of(found));

@@ -14,8 +14,8 @@ import network.assay.oracle.verify.attest.Collateral.Kind;
 
 /**
  * A client for version 4 of Intel's Provisioning Certification Service (Intel SGX PCS API
- * documentation). A response header holds the issuer chain as percent-encoded PEM, which is stored
- * with the item. For TCB info and enclave identities the chain is also returned as a separate item.
+ * documentation). The service sends an item's issuer chain in a response header, and this client
+ * stores the chain with the item.
  */
 public final class IntelPcs {
   private final ServiceHttp http;
@@ -48,9 +48,9 @@ public final class IntelPcs {
   }
 
   /**
-   * Fetches a platform's TCB info and its signing chain.
+   * Fetches a platform's TCB info (the status of its firmware versions) and its signing chain.
    *
-   * @param fmspc 12 hex digits
+   * @param fmspc Intel's id of the platform type, as 12 hex digits
    */
   public List<CollateralItem> tcbInfo(Tee tee, String fmspc) {
     String platform = fmspc.toLowerCase(Locale.ROOT);
@@ -82,7 +82,6 @@ public final class IntelPcs {
     return List.of(crl.with(chain));
   }
 
-  /** Fetches the revocation list of Intel's root CA. */
   public List<CollateralItem> rootCrl() {
     ServiceHttp.Answer answer = http.get(at.intelRootCrl());
     return List.of(of(Kind.INTEL_ROOT_CRL, "root", answer.body(), at.intelRootCrl()));

@@ -55,7 +55,6 @@ public final class NvidiaServices {
     return item.as(Kind.NVIDIA_RIM, id);
   }
 
-  /** The ids of all manifests that the service has. */
   public List<String> rimIds() {
     URI uri = at.nvidiaRim().resolve("/v1/rim/ids");
     JsonNode ids = json(uri).path("ids");

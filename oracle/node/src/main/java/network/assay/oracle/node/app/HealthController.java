@@ -43,7 +43,6 @@ class HealthController {
     }
   }
 
-  /** Responds with 200 if the health is UP, and with 503 otherwise. */
   @GetMapping(path = "/health", produces = MediaType.APPLICATION_JSON_VALUE)
   ResponseEntity<View> health() {
     View view = View.of(engine.status());

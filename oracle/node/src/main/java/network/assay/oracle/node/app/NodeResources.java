@@ -74,7 +74,6 @@ public record NodeResources(
     Optional<TelemetryParts> telemetry,
     Optional<Keeper> keeper)
     implements AutoCloseable {
-  /** Opens all resources. Throws {@link ConfigProblem} if the configuration is invalid. */
   public static NodeResources open(OracleConfig config) {
     return open(config, UnaryOperator.identity(), AuditorFactory::open);
   }
@@ -222,7 +221,7 @@ public record NodeResources(
         .orElseGet(() -> SqliteStore.open(config.dataFolder().resolve("oracle.db")));
   }
 
-  /** Returns the account that pays for gas. Any account may submit a signed report. */
+  /** Returns the account that pays for gas: the configured payer, or else the oracle's own key. */
   private static TxSigner payer(OracleConfig config, EcdsaSigner key) {
     return config
         .payer()
@@ -248,7 +247,6 @@ public record NodeResources(
         standard.tipFollowsChain());
   }
 
-  /** Returns whether this node is one of a failover pair. */
   public boolean isOneOfTwo() {
     return parts.store() instanceof SharedStore;
   }

@@ -34,7 +34,6 @@ public final class OracleNode implements AutoCloseable {
     this.engine = context.getBean(OracleEngine.class);
   }
 
-  /** Starts a node. Throws if the configuration is invalid, or a file or port is unusable. */
   public static OracleNode start(OracleConfig config) {
     return start(config, UnaryOperator.identity());
   }
@@ -78,10 +77,7 @@ public final class OracleNode implements AutoCloseable {
     }
   }
 
-  /**
-   * Builds a Spring application for the configured ports. It writes {@link OperatorFile} at
-   * startup.
-   */
+  /** Builds a Spring application that listens on the configured health and management ports. */
   static ServiceApplication application(OracleConfig config, Class<?> source) {
     OracleConfig.Listen at = config.healthListen();
     return new ServiceApplication("oracle", source, JsonResponses.class, OperatorToken.class)
@@ -92,7 +88,8 @@ public final class OracleNode implements AutoCloseable {
 
   /**
    * Records on chain that this oracle key has been used, so that a node that later starts with this
-   * key and an empty database can detect the data loss.
+   * key and an empty database can detect the data loss. Does nothing if a separate account pays for
+   * gas.
    */
   public void markKeyUsed() {
     NodeResources resources = bean(NodeResources.class);
@@ -115,7 +112,7 @@ public final class OracleNode implements AutoCloseable {
     return engine.address();
   }
 
-  /** SHA-256 of the TLS key's SubjectPublicKeyInfo, as registered on chain. */
+  /** Returns the SHA-256 of the node's TLS public key (its SubjectPublicKeyInfo). */
   public Bytes32 pin() {
     return bean(NodeResources.class).pin();
   }
@@ -170,8 +167,8 @@ public final class OracleNode implements AutoCloseable {
           .or(() -> parts.isLeaseLost() ? Optional.of("Its lease has ended.") : Optional.empty())
           .map(cause -> cause + " The other node of this oracle takes over.");
     }
-    // Keep running during a safety alarm. A restart would clear the in-memory alarm, and the node
-    // would resume signing from a possibly corrupt database.
+    // A node without a standby keeps running during a safety alarm. A restart would clear the
+    // in-memory alarm, and the node would resume signing from a possibly corrupt database.
     return engine.inside().committees().alarm() == null ? failure : Optional.empty();
   }
 

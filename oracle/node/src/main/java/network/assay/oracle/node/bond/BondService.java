@@ -21,11 +21,12 @@ import network.assay.contracts.protocol.OracleRegistration;
 import network.assay.oracle.node.error.OracleProblem;
 
 /**
- * Brings an oracle's stake to a target, choosing one transaction at a time from the chain's state.
+ * Brings an oracle's stake to a target. It reads the chain's state, sends the next transaction (a
+ * step), and repeats.
  *
- * <p>Steps are idempotent. A step's id in the transaction sender's journal includes the operator's
- * nonce, which is read before the state. After a crash, a step that was not mined gets the same id
- * again, and a step that was mined shows in the state, so nothing is paid twice.
+ * <p>A crash cannot cause a double payment. A step's id includes the operator's account nonce, so a
+ * step that was not mined gets the same id again and the transaction sender recognises it. A step
+ * that was mined already shows in the chain's state, which is read after the nonce.
  */
 public final class BondService {
   private static final long CONSENT_S = 3_600;
@@ -40,7 +41,7 @@ public final class BondService {
   /**
    * Creates a service for one oracle key.
    *
-   * @param key the oracle's key, which signs its consent to the operator
+   * @param key the oracle's key, which signs its consent to being registered by {@code operator}
    * @param recipient the address that receives withdrawals
    */
   public BondService(
@@ -116,8 +117,8 @@ public final class BondService {
   }
 
   /**
-   * Builds a step's transaction. If the sender has already refused this step, the transaction gets
-   * a new id, so that the sender tries again.
+   * Builds a step's transaction. If an earlier attempt at this step has the status REFUSED, the
+   * transaction gets a new id, so that it is sent again.
    */
   private TxIntent fresh(TransactionSender sender, BondStep step, long count, long nowS) {
     String id = "bond " + key.address() + " " + step.getClass().getSimpleName() + " " + count;
@@ -156,7 +157,8 @@ public final class BondService {
 
   private TxIntent register(String id, BigInteger amount, long nowS) {
     OracleStakeCalls stake = contracts.oracleStake();
-    // The consent's expiry is a whole hour, so that a retry builds the same transaction.
+    // The key's signed consent expires on a whole hour, so that a retry within the same hour builds
+    // the same transaction.
     long until = (nowS / CONSENT_S + 2) * CONSENT_S;
     OracleRegistration agreed = new OracleRegistration(operator, key.address(), until);
     return stake.register(

@@ -8,7 +8,6 @@ public sealed interface BondStep {
   /** Approves the vault to transfer tokens from the operator's wallet. */
   record Approve(BigInteger amount) implements BondStep {}
 
-  /** Deposits tokens from the operator's wallet as vault credit. */
   record Deposit(BigInteger amount) implements BondStep {}
 
   record Register(BigInteger amount) implements BondStep {}
@@ -27,7 +26,6 @@ public sealed interface BondStep {
 
   record Resign() implements BondStep {}
 
-  /** Describes the step for the command's progress output. */
   default String text() {
     return switch (this) {
       case Approve(var amount) -> "let the vault take " + Amounts.dollars(amount);

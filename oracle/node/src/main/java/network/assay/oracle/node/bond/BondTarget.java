@@ -11,10 +11,13 @@ import network.assay.oracle.node.error.OracleProblem;
  * repeating a command resumes it, or does nothing once it is complete.
  */
 public sealed interface BondTarget {
-  /** The next step; empty once the target is reached. Throws if it cannot be reached. */
+  /**
+   * Returns the next transaction, or empty if nothing is left to do now. Throws if the target
+   * cannot be reached.
+   */
   Optional<BondStep> next(BondState now);
 
-  /** An active stake of at least {@code total}. */
+  /** The target in which the active stake is at least {@code total}. */
   record Stake(BigInteger total) implements BondTarget {
     @Override
     public Optional<BondStep> next(BondState now) {
@@ -52,7 +55,7 @@ public sealed interface BondTarget {
     }
   }
 
-  /** An active stake of at most {@code keep}. The rest starts unbonding. */
+  /** The target in which at most {@code keep} of the stake is active. The rest starts unbonding. */
   record Unbond(BigInteger keep) implements BondTarget {
     @Override
     public Optional<BondStep> next(BondState now) {

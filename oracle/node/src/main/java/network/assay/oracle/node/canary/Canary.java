@@ -28,11 +28,13 @@ public record Canary(
     RIGHT,
     /** The member signed OK for a wrong result, which proves that it did not verify the job. */
     UNVERIFIED,
-    /** The member signed an incorrect verdict of another kind, which proves nothing. */
+    /** The member signed any other incorrect verdict, which does not prove that it skipped work. */
     WRONG,
     /** The member reports that it verified the job, but no signed verdict was found. */
     LATE,
-    /** No other member received a signed verdict from this member before the decision. */
+    /**
+     * No signed verdict of the member was found, and it does not report having verified the job.
+     */
     SILENT
   }
 
@@ -52,7 +54,6 @@ public record Canary(
    */
   public record Evidence(String bundle, String result, String observations) {}
 
-  /** Whether the committee has reached a verdict that differs from the correct one. */
   @JsonIgnore
   public boolean isDecidedWrongly() {
     return decided.filter(code -> code != right).isPresent();

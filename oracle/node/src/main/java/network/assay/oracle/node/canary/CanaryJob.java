@@ -236,7 +236,6 @@ final class CanaryJob {
     return result.clone();
   }
 
-  /** Encodes the sampled rows with their Merkle proofs. */
   byte[] opened(SortedSet<Integer> drawn) {
     return OpenedRow.encode(
         drawn.stream()

@@ -38,7 +38,7 @@ import network.assay.oracle.verify.work.ModelRunner;
 public final class CanaryJudge {
   private static final int RESULT_BYTES_MAX = 4 + Float.BYTES * EmbeddingLeaves.DIMENSIONS_MAX;
 
-  /** Fits the signed verdicts of the largest committee for 64 attempts, at about 500 bytes each. */
+  /** The size limit of the oracles' signed verdicts: 31 oracles × 64 attempts × about 500 bytes. */
   private static final int OBSERVATIONS_BYTES_MAX = 1 << 20;
 
   private final AssayContracts contracts;
@@ -88,7 +88,7 @@ public final class CanaryJudge {
     return VerdictCode.of(outcome.code());
   }
 
-  /** Assesses a member by its worst verdict, since an honest one is right on every attempt. */
+  /** Assesses a committee member by the worst of the verdicts that it signed for the job. */
   private static Member member(KnownJob job, Address key, List<Seen> seen, Set<Address> late) {
     List<Bytes32> said =
         seen.stream()
@@ -119,7 +119,10 @@ public final class CanaryJudge {
     }
   }
 
-  /** Returns the distinct verdicts that members signed, from all oracles' views, encoded as hex. */
+  /**
+   * Merges the signed verdicts that each oracle has recorded for the job, and encodes them as hex.
+   * Duplicates and entries that no committee member signed are dropped.
+   */
   String observations(long jobId, Committee committee, Collection<JobView> views) {
     List<ObservationListPart> parts =
         views.stream()

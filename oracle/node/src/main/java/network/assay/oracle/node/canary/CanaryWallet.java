@@ -27,7 +27,7 @@ public final class CanaryWallet {
   private static final int JOBS = 2;
   private static final BigInteger BPS = BigInteger.valueOf(10_000);
 
-  /** One spare base unit per job, because the stake that a job locks is rounded up. */
+  /** A reserve of one base unit per job, because each job's locked stake is rounded up. */
   private static final BigInteger ROUNDED = BigInteger.valueOf(JOBS);
 
   private static final Duration TRANSACTION_TIMEOUT = Duration.ofMinutes(3);
@@ -134,7 +134,7 @@ public final class CanaryWallet {
                 job.acceptSignature()));
   }
 
-  /** Returns the next transaction id. A counter suffices, as each run has its own journal. */
+  /** Returns the next local transaction id. Ids need to be unique only within one canary run. */
   private String id() {
     return "canary " + steps++;
   }

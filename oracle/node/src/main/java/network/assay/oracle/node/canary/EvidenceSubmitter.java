@@ -47,7 +47,7 @@ import network.assay.oracle.node.peer.PinnedTls;
 final class EvidenceSubmitter implements AutoCloseable {
   private static final int CALL_S = 20;
 
-  /** How long to retry an upload. An oracle refuses it until the job's start is confirmed. */
+  /** How long to retry an upload, which oracles refuse until the job is confirmed on chain. */
   private static final Duration UNTIL_SEEN = Duration.ofSeconds(60);
 
   private static final Duration PAUSE = Duration.ofMillis(500);
@@ -90,8 +90,9 @@ final class EvidenceSubmitter implements AutoCloseable {
   }
 
   /**
-   * Uploads the job's evidence, then sends a quorum's acknowledgements of it (the certificate), and
-   * finally sends the rows that the oracles sample in response.
+   * Delivers the job to the oracles in three steps. It uploads the evidence and collects a quorum's
+   * acknowledgements. It sends those to the oracles, which respond with their samples. It then
+   * sends the sampled rows.
    */
   void deliver(CanaryJob job) {
     Bytes32 bundleHash = EvidenceBundle.hash(job.bundle());
@@ -173,7 +174,7 @@ final class EvidenceSubmitter implements AutoCloseable {
   private static SignedStruct upload(OracleIngressBlockingV2Stub stub, CanaryJob job)
       throws StatusException, InterruptedException {
     BlockingClientCall<BundleChunk, SignedStruct> call = stub.putBundle();
-    byte[] bundle = job.bundle(); // a few kilobytes, so one chunk
+    byte[] bundle = job.bundle(); // the bundle is small enough for one chunk
     boolean taken =
         call.write(
             BundleChunk.newBuilder()
@@ -182,7 +183,7 @@ final class EvidenceSubmitter implements AutoCloseable {
                 .setData(ByteString.copyFrom(bundle))
                 .build());
     if (taken) {
-      call.halfClose(); // if the write was not taken, the oracle has already responded
+      call.halfClose(); // a rejected write means the oracle has already responded
     }
     SignedStruct ack = call.read();
     if (ack == null) {
@@ -191,7 +192,7 @@ final class EvidenceSubmitter implements AutoCloseable {
     return ack;
   }
 
-  /** Verifies an oracle's acknowledgement, since one bad signature would spoil the certificate. */
+  /** Verifies an oracle's acknowledgement, since one bad signature would invalidate the quorum. */
   private void requireAck(Address oracle, SignedStruct ack, Bytes32 bundleHash) {
     SignedWords signed = Wire.words(ack);
     Ack body = Ack.fromWords(signed.words());

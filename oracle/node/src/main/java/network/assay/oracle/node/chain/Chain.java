@@ -113,7 +113,7 @@ public interface Chain extends ChainRecord, AutoCloseable {
     return List.of();
   }
 
-  /** Leaves the slow polling of an idle node, and waits briefly until {@link #head} is current. */
+  /** Ends the slow polling of an idle node, and waits briefly until {@link #head} is current. */
   default void wake() {}
 
   /**
@@ -122,7 +122,7 @@ public interface Chain extends ChainRecord, AutoCloseable {
    */
   default void lookAt(long timeS) {}
 
-  /** Requests a poll, as {@link #lookAt} does, at every multiple of this period. */
+  /** Requests a poll of the chain whenever chain time reaches a multiple of this period. */
   default void lookEvery(long periodS) {}
 
   /** Requests that the next block be polled at the normal rate instead of the idle rate. */
@@ -131,7 +131,8 @@ public interface Chain extends ChainRecord, AutoCloseable {
   }
 
   /**
-   * Returns the extra polling delay of an idle node, which is zero unless block times are short.
+   * Returns how far {@link #head} can lag behind while the node is idle and polls slowly. It is
+   * zero on chains with long block times, where polling does not slow down.
    */
   default Duration idleStep() {
     return Duration.ZERO;

@@ -9,12 +9,11 @@ import network.assay.oracle.node.loop.Turn;
 
 /**
  * Passes chain events from the thread that follows the chain to the event loop. That thread calls
- * this class while it holds the database, so the calls must neither block nor lose events when the
- * loop's queue is full. Events are therefore buffered here, and at most one task is queued to drain
- * them. The buffer is bounded by the events of one range of blocks.
+ * this class while it is using the database, so the calls must not block. They must also not lose
+ * events if the loop's queue is full. Events are therefore buffered here, and at most one task is
+ * queued to drain them.
  */
 public final class ChainInbox implements ChainListener {
-  /** Handles the chain events on the event loop. */
   public interface Reader {
     void onHead(Turn turn, Chain.Head head);
 
@@ -71,7 +70,7 @@ public final class ChainInbox implements ChainListener {
 
   private void wake() {
     if (queued.compareAndSet(false, true) && !loop.offer(this::drain)) {
-      queued.set(false); // the queue is full; the next block retries
+      queued.set(false); // the loop's queue is full, so retry on the next block
     }
   }
 

@@ -14,7 +14,6 @@ public interface ChainRecord {
    */
   record Place(long block, long atS, String transaction) {}
 
-  /** An event with its location on chain. */
   record Said(AssayEvent event, Place place) {}
 
   /** Returns a job's events, oldest first. */

@@ -41,7 +41,7 @@ final class ChainTable {
           "CREATE TABLE chain_head(one INTEGER PRIMARY KEY CHECK(one = 1), block INTEGER NOT NULL, at_s INTEGER NOT NULL) STRICT",
           "ALTER TABLE chain_event ADD COLUMN tx TEXT NOT NULL DEFAULT ''",
           "ALTER TABLE chain_committee ADD COLUMN at_s INTEGER NOT NULL DEFAULT 0",
-          // Index a job's events by a local sequence number instead of the job id.
+          // This migration keys a job's events by a local sequence number instead of the job id.
           JobNumbers.TABLE,
           "INSERT INTO job_number(job_id) SELECT key_a FROM chain_event WHERE kind='JOB'"
               + " GROUP BY key_a ORDER BY min(block) ON CONFLICT DO NOTHING",
@@ -138,7 +138,10 @@ final class ChainTable {
     return folds;
   }
 
-  /** Builds the query for jobs' events. Ordering by key first avoids a scan of all blocks. */
+  /**
+   * Builds the query for the events of the jobs that match the SQL condition {@code numbers}. It
+   * sorts by job number first, so that the database does not scan all blocks.
+   */
   private static String ofJobs(String numbers) {
     return "SELECT block, log_index, at_s, address, topics, data, tx FROM chain_event WHERE kind='JOB' AND key_a"
         + numbers

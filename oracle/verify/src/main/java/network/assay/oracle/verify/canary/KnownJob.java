@@ -24,11 +24,12 @@ import network.assay.oracle.verify.work.Band;
 import network.assay.oracle.verify.work.ModelRunner;
 
 /**
- * A test job that embeds one passage of text, so that its correct verdict can be computed.
+ * A job for testing oracles. It computes the embedding of one passage of text, so its correct
+ * verdict is easy to determine.
  *
- * <p>The device's signed root commits to a single embedding, so every oracle's sample includes it.
- * An oracle that signed OK for a wrong embedding therefore did not verify the job. A FRAUD verdict
- * on correct work proves nothing, because a device can withhold the sample from one oracle.
+ * <p>The job has only one embedding, so every oracle's sample includes it. An oracle that signed OK
+ * for a wrong embedding therefore did not verify the job. A FRAUD verdict on correct work proves
+ * nothing, because a device can withhold the sample from one oracle.
  */
 public final class KnownJob {
   private final long jobId;
@@ -45,7 +46,7 @@ public final class KnownJob {
    * Re-runs the job to determine its correct verdict.
    *
    * @param bundle the untrusted evidence bundle
-   * @param result the untrusted result, which is a single leaf
+   * @param result the untrusted result: the bytes of the one embedding
    * @param market the EIP-712 domain in which the Order and the Offer were signed
    * @throws ProtocolException if the job is unsuitable, or its verdict cannot be determined here
    */
@@ -84,7 +85,7 @@ public final class KnownJob {
 
   /**
    * Validates the evidence bundle as an oracle does on upload. A bundle that oracles would refuse
-   * cannot be used to test them.
+   * cannot test them.
    */
   private static BundleIntake.Usable usable(byte[] bytes, Eip712Domain market) {
     EvidenceBundle bundle = EvidenceBundle.parse(bytes);
@@ -128,8 +129,8 @@ public final class KnownJob {
   }
 
   /**
-   * Returns the verdict code whose verdict on this job has the given hash. Returns empty if the
-   * hash belongs to a verdict with another payment or result.
+   * Finds which verdict on this job has the given hash, by hashing one candidate per verdict code.
+   * Returns empty if none matches, for example because the payment or result differs.
    */
   public Optional<VerdictCode> said(Bytes32 verdictHash) {
     return Arrays.stream(VerdictCode.values())

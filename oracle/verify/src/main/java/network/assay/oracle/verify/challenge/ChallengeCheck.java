@@ -53,7 +53,7 @@ public final class ChallengeCheck {
         asWork(profile, commit), ChallengeDraws.rows(randomness, commit, profile), own, in);
   }
 
-  /** Builds an unsigned, internal WorkCommit so that the matrix check for jobs can be reused. */
+  /** Wraps the challenge's commitment as a job's WorkCommit, to reuse the matrix check for jobs. */
   private static WorkCommit asWork(ClassProfile profile, ChallengeCommit commit) {
     return new WorkCommit(
         commit.slot(),

@@ -5,16 +5,17 @@ import java.util.List;
 import network.assay.contracts.protocol.ClassProfile;
 
 /**
- * How a GPU's time in a challenge compares with its class. The time is the median measured by 2f+1
- * oracles, which f faulty oracles cannot move outside the range of honest measurements.
+ * How a GPU's time in a challenge compares with the time expected of its GPU class. The time is the
+ * median of at least 2f+1 oracles' measurements, so f faulty oracles cannot move it outside the
+ * range of the honest ones.
  */
 public enum ClassBounds {
-  /** Full rate: at most 1.15 times the class's median time, plus a round trip. */
+  /** Full speed: at most 1.15 times the class's expected time, plus a network round trip. */
   FULL,
-  /** Reduced rate: at most 1.5 times the class's median time, plus a round trip. */
+  /** Reduced speed: at most 1.5 times the class's expected time, plus a network round trip. */
   REDUCED,
   TOO_SLOW,
-  /** Below 0.8 times the class's median time, so the GPU is not of the claimed class. */
+  /** Below 0.8 times the class's expected time, so the GPU is not of the claimed class. */
   TOO_FAST;
 
   /** Returns the median, using the higher middle value for an even count. */
@@ -26,7 +27,6 @@ public enum ClassBounds {
     return Arrays.stream(sorted).skip(sorted.length / 2).findFirst().orElseThrow();
   }
 
-  /** Classifies the median of the times that the oracles measured. */
   public static ClassBounds of(ClassProfile profile, long medianMs) {
     long hundredfold = medianMs * 100;
     long trip = profile.roundTripMs() * 100;

@@ -16,17 +16,17 @@ import network.assay.oracle.verify.Finding;
 /** Checks whether oracles' signed results confirm a device's GPU class. Anyone can run it. */
 public final class ClassConfirmation {
 
-  /** A challenge result with an oracle's signature. */
   public record SignedResult(ChallengeResult result, Signature signature) {}
 
   private ClassConfirmation() {}
 
   /**
-   * Evaluates the results of one challenge.
+   * Decides whether the oracles' results of one challenge confirm the device's GPU class.
    *
    * @param domain the EIP-712 domain of the OracleCommittee
    * @param results at most one result per oracle of the committee, all for the same commitment
-   * @return accepted with the confirmed rate, rejected, or inconclusive if fewer than 2f+1 passed
+   * @return accepted if the median time fits the class; inconclusive if fewer than 2f+1 oracles
+   *     found the work correct; rejected if the time does not fit or a result is invalid
    */
   public static Finding judge(
       Committee committee,

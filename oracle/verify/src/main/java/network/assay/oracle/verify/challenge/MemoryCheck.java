@@ -22,10 +22,9 @@ public final class MemoryCheck {
   private MemoryCheck() {}
 
   /**
-   * Checks the labels, and leaves the stream positioned after the last one.
+   * Checks the sampled labels, and leaves the stream positioned after the last one.
    *
-   * @param seed the challenge's seed
-   * @param width the width of the memory fill, which must be valid
+   * @param width the number of labels in each layer of the memory fill; must be a valid width
    */
   public static Finding check(
       Bytes32 seed, long width, Bytes32 root, long[] drawn, DataInputStream in) throws IOException {

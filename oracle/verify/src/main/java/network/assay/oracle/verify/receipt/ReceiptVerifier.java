@@ -142,8 +142,9 @@ public final class ReceiptVerifier {
       Optional<Eip712Domain> metered) {
 
     /**
-     * Returns the domain in which the Order, Offer and Accept are signed. A fixed-price job's
-     * receipt must not name the metered market contract, because no signature covers that address.
+     * Returns the EIP-712 domain in which the job's Order, Offer and Accept are signed. The receipt
+     * must name the metered market contract if and only if the job is metered. In a fixed-price
+     * job's receipt, no signature would protect that address.
      */
     Eip712Domain termsDomain(EvidenceLeaf leaf) {
       same("a metered market is named", metered.isPresent(), JobIds.isMetered(leaf.jobId()));
@@ -194,9 +195,9 @@ public final class ReceiptVerifier {
     if (byContractWallet
         || Set.of(PaymentMethods.PRIOR_BALANCE, PaymentMethods.EIP2612, PaymentMethods.DEPOSIT)
             .contains(order.lane())) {
-      // These payments include no signature over the order, so the committee's report is the proof
-      // of payment: oracles report only on funded jobs. An EIP-2612 permit does not name an order,
-      // so it also requires the consumer's signature of the Order.
+      // These payment methods have no payment signature that can be checked here. The committee's
+      // report proves the payment instead, because oracles report only on funded jobs. With an
+      // EIP-2612 permit, which names no order, the consumer must also have signed the Order.
       if (order.lane() == PaymentMethods.EIP2612
           || !payment.signature().equals(Signature.NONE.hex())) {
         requireSignedBy("order", leaf.orderHash(), payment.signature(), order.consumer());
@@ -301,7 +302,8 @@ public final class ReceiptVerifier {
     same("jobId", JobIds.text(work.jobId()), JobIds.text(leaf.jobId()));
     same("device", work.device(), leaf.device());
     same("specHash", work.specHash(), order.specHash());
-    if (spec.kind() != Workload.MATRIX) { // Matrix operands have a separate Merkle root.
+    // A matrix job's operandRoot is not the Merkle root of its input file.
+    if (spec.kind() != Workload.MATRIX) {
       same("operandRoot", work.operandRoot(), spec.inputRoot());
     }
     return work;

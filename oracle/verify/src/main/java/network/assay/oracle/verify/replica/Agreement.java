@@ -36,12 +36,11 @@ public final class Agreement {
   public record Undecided(double probability) implements Decision {}
 
   /**
-   * Selects the most probable group, and accepts it if it reaches the threshold.
+   * Selects the group of matching results that is most likely right, and accepts it if its
+   * probability is at least {@code wanted}.
    *
    * @param answers the results by provider
-   * @param alike equality, or the tolerance that the job declares
-   * @param credibility the credibility of each provider
-   * @param wanted the minimum probability at which a group is accepted
+   * @param alike tests whether two results match, exactly or within the job's tolerance
    */
   public static <T> Decision judge(
       Map<Address, T> answers,
@@ -77,8 +76,8 @@ public final class Agreement {
   }
 
   /**
-   * Returns a group of at least {@code least} providers with matching results. It only counts and
-   * ignores credibility, so that every oracle reaches the same decision.
+   * Returns a group of at least {@code least} providers with matching results. Credibility is
+   * ignored, so that every oracle reaches the same decision.
    *
    * @param least more than half of the replicas, so that at most one group qualifies
    */

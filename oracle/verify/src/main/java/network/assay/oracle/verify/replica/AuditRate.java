@@ -8,7 +8,6 @@ import java.math.BigInteger;
  * detection).
  */
 public final class AuditRate {
-  /** A rate of 100 %, in parts per million. */
   public static final int PPM = 1_000_000;
 
   private static final BigInteger MARGIN_PPM = BigInteger.valueOf(1_500_000);
@@ -16,13 +15,12 @@ public final class AuditRate {
   private AuditRate() {}
 
   /**
-   * Returns the required audit rate, rounded up.
+   * Returns the required audit rate in parts per million, rounded up. If even auditing every job is
+   * not enough (see {@link #isCovered}), returns {@link #PPM}.
    *
    * @param price a job's price in base units, an upper bound on what cheating can save
    * @param bond the stake that the provider loses on one detection
-   * @param detectionPpm share of tests that a cheat fails, in parts per million
-   * @return the rate in parts per million, capped at {@link #PPM} even if testing every job is not
-   *     enough; see {@link #isCovered}
+   * @param detectionPpm the probability that one test detects cheating, in parts per million
    */
   public static int ppm(BigInteger price, BigInteger bond, int detectionPpm) {
     if (price.signum() <= 0 || detectionPpm <= 0 || detectionPpm > PPM) {

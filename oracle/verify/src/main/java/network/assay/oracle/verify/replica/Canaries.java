@@ -20,11 +20,6 @@ import network.assay.contracts.protocol.Keccak;
  */
 public final class Canaries {
 
-  /**
-   * A job with its known result.
-   *
-   * @param resultRoot the root of the result on which the replicas agreed
-   */
   public record Canary(Bytes32 specHash, Bytes32 resultRoot) {}
 
   private final int most;
@@ -37,7 +32,7 @@ public final class Canaries {
   }
 
   /**
-   * Adds a job whose replicas agreed to the pool.
+   * Adds a job to the pool after its replicas have agreed on the result.
    *
    * @param answeredBy the providers that ran the job and must not receive it again
    */
@@ -81,7 +76,7 @@ public final class Canaries {
     return number(seed, 0, AuditRate.PPM) < ratePpm;
   }
 
-  /** Derives a number from the seed. Modulo bias is negligible for bounds below 2^20. */
+  /** Derives a pseudo-random number less than {@code below} from the seed and {@code which}. */
   private static int number(Bytes32 seed, int which, int below) {
     return Keccak.hash(Bytes.start().utf8("assay/canary/v1").raw(seed).u8(which).toArray())
         .toUnsigned()

@@ -15,7 +15,10 @@ public record Credibility(double faulty, int passed) {
     }
   }
 
-  /** Returns max(1 − f, 1 − f / ((1 − f)·k·e)) for f = faulty and k = passed, or 1 − f if k = 0. */
+  /**
+   * Returns the probability that the next result is right. With f = faulty and k = passed, it is
+   * max(1 − f, 1 − f / ((1 − f)·k·e)), or 1 − f if k = 0.
+   */
   public double value() {
     double untested = 1 - faulty;
     return passed == 0

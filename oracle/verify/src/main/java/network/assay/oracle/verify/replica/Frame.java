@@ -15,7 +15,7 @@ import network.assay.contracts.protocol.ProtocolException;
  *
  * @param luma width × height brightness values from 0 to 255, row by row
  */
-@SuppressWarnings("ArrayRecordComponent") // compared by similarity, never with equals
+@SuppressWarnings("ArrayRecordComponent") // frames are never compared with equals
 public record Frame(int width, int height, float[] luma) {
   /** The pixel limit (4K), so that a small malicious file cannot exhaust an oracle's memory. */
   public static final int PIXELS_MAX = 3_840 * 2_160;

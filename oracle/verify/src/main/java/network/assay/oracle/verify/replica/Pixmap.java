@@ -11,7 +11,6 @@ final class Pixmap {
 
   private final byte[] file;
 
-  /** The read position, which starts after the two-byte magic number. */
   private int at = 2;
 
   private Pixmap(byte[] file) {
@@ -55,7 +54,7 @@ final class Pixmap {
   private int number(int max) {
     int c = next();
     while (c == '#' || Character.isWhitespace(c)) {
-      while (c == '#' && next() != '\n') {} // a comment, to the end of its line
+      while (c == '#' && next() != '\n') {} // skip a comment line
       c = next();
     }
     int value = 0;

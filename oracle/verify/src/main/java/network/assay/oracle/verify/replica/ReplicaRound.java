@@ -8,11 +8,11 @@ import java.util.stream.Collectors;
 /**
  * Decides until when the devices of a replicated job may commit to their results.
  *
- * <p>This deadline prevents copying. An oracle acknowledges no more commitments after it has
- * revealed its sampling seed, and a device discloses its result only after a quorum has revealed.
- * Any two quorums share an honest oracle, so every certified commitment precedes all disclosures.
+ * <p>This deadline stops a device from copying another's result. A device discloses its result only
+ * after a quorum of oracles has revealed its sampling seeds, and an honest oracle that has revealed
+ * acknowledges no more commitments. A commitment needs a quorum's acknowledgements, and any two
+ * quorums share an honest oracle. So no device can commit after the first disclosure.
  *
- * @param seats the on-chain state of each replica
  * @param runWindowS the time that each device has for its job, in seconds
  */
 public record ReplicaRound(List<SeatOnChain> seats, long runWindowS) {

@@ -5,11 +5,10 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobState;
 
 /**
- * The on-chain state of one replica's job, or NONE and zeros if the job does not exist.
+ * The on-chain state of one replica's job. If the job does not exist, the state is NONE.
  *
- * @param fundedBlock the block in which its Order was funded
+ * @param fundedBlock the block in which the job's Order was funded
  * @param provider the owner of the assigned device
- * @param offerHash the hash of the assigned offer
  * @param acceptedAtS the chain time at which the device accepted the job, or 0 until then
  * @param deadlineS the current state's deadline, in chain time
  */

@@ -14,7 +14,6 @@ final class SampleClock {
 
   private static final int PERMILLE_MAX = 1_000;
 
-  /** Zero until the first batch, which is therefore treated as a new boot. */
   private Bytes32 bootId = Bytes32.ZERO;
 
   private long wallMs;
@@ -22,7 +21,9 @@ final class SampleClock {
   private long processCpuMs;
   private final Map<Bytes32, Long> energyMj = new HashMap<>();
 
-  /** Resets the monotonic clock and the counters, but not the wall clock, on a new boot id. */
+  /**
+   * Resets the monotonic clock and the counters if the boot id has changed. The wall clock stays.
+   */
   void boot(Bytes32 id) {
     if (!id.equals(bootId)) {
       bootId = id;

@@ -45,9 +45,9 @@ public final class TelemetryCheck {
   /**
    * Checks the bundle's telemetry.
    *
-   * @param committee the committee of the job's epoch
-   * @param seenElsewhere batches received outside the bundle. Two different, validly signed batches
-   *     with the same sequence number void the telemetry; all others are ignored.
+   * @param seenElsewhere batches received outside the bundle, used only to detect conflicts. The
+   *     telemetry is invalid if the device signed two different batches with the same sequence
+   *     number.
    */
   public static Result judge(
       EvidenceBundle bundle,

@@ -19,7 +19,9 @@ import network.assay.contracts.protocol.ProtocolException;
 @SuppressWarnings("ArrayRecordComponent") // only the trainer modifies the arrays
 public record Checkpoint(int step, double[] weights, double[] means, double[] squares) {
 
-  /** Returns the size in bytes of an encoded checkpoint, which is also the size of the result. */
+  /**
+   * Returns the size in bytes of an encoded checkpoint. The job's result is the last checkpoint.
+   */
   public static int bytes(TrainingInput.Plan plan) {
     return Integer.BYTES + 3 * Double.BYTES * plan.parameters();
   }
@@ -29,7 +31,7 @@ public record Checkpoint(int step, double[] weights, double[] means, double[] sq
         ByteBuffer.allocate(Integer.BYTES + 3 * Double.BYTES * weights.length).putInt(step);
     for (double[] part : new double[][] {weights, means, squares}) {
       for (double value : part) {
-        out.putLong(Double.doubleToLongBits(value)); // canonicalises NaN
+        out.putLong(Double.doubleToLongBits(value)); // gives every NaN the same bits
       }
     }
     return out.array();
@@ -51,9 +53,9 @@ public record Checkpoint(int step, double[] weights, double[] means, double[] sq
   }
 
   /**
-   * Whether every number is finite, as in every honest run, even one that diverges. AdamW moves a
-   * weight by less than 8 in a step, and samples are finite floats. No sum or square therefore
-   * exceeds 1e110.
+   * Returns whether all numbers in this checkpoint are finite. An honest run cannot overflow, even
+   * if it diverges: AdamW moves a weight by less than 8 per step and the samples are finite floats,
+   * so no sum or square exceeds 1e110.
    */
   public boolean isFinite() {
     return Stream.of(weights, means, squares)
@@ -61,7 +63,6 @@ public record Checkpoint(int step, double[] weights, double[] means, double[] sq
         .allMatch(Double::isFinite);
   }
 
-  /** Returns this checkpoint's leaf hash in the Merkle tree to which the device commits. */
   public Bytes32 leaf() {
     return Merkle.leaf(toBytes());
   }

@@ -16,10 +16,11 @@ import network.assay.oracle.verify.Finding;
  * The data with which a device proves one training segment, the steps between two checkpoints. Each
  * oracle's random seed selects the segment.
  *
- * <p>The encoding is {@code u32 length ‖ checkpoint ‖ path ‖ next leaf 32 ‖ path ‖ path of the last
- * checkpoint}. Each Merkle path is {@code u8 count ‖ hashes}.
+ * <p>The encoding is the start checkpoint (with a u32 length) and its Merkle path, the end
+ * checkpoint's 32-byte leaf hash and its path, and the path of the job's last checkpoint. Each path
+ * is {@code u8 count ‖ hashes}.
  */
-@SuppressWarnings("ArrayRecordComponent") // almost a megabyte, so not copied
+@SuppressWarnings("ArrayRecordComponent") // the array is too large to copy
 public record SegmentOpening(
     byte[] start, List<Bytes32> startPath, Bytes32 end, List<Bytes32> endPath, List<Bytes32> last) {
   private static final int PATH_MAX = 13;
@@ -30,7 +31,7 @@ public record SegmentOpening(
   }
 
   /**
-   * Collects a segment's first checkpoint and its Merkle proofs.
+   * Builds the opening of one segment from the device's checkpoints.
    *
    * @param checkpoints the Merkle tree of all checkpoints
    * @param read returns the bytes of the checkpoint with the given index
@@ -90,7 +91,7 @@ public record SegmentOpening(
     return check(commit, new TrainingReplay(input), drawSeed, opening);
   }
 
-  /** Re-runs the sampled segment, using a replay that all samples of the job share. */
+  /** Like the overload above, but lets several checks of one job share a {@code replay}. */
   public static Finding check(
       WorkCommit commit, TrainingReplay replay, Bytes32 drawSeed, byte[] opening) {
     int segment = drawn(commit, drawSeed);

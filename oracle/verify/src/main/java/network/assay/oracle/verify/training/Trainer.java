@@ -8,7 +8,7 @@ import network.assay.contracts.protocol.Keccak;
 
 /**
  * Trains a perceptron with one hidden layer (tanh, softmax, cross entropy) by AdamW (I. Loshchilov,
- * F. Hutter, 2019). The order of every sum below is part of the protocol.
+ * F. Hutter, 2019). Do not reorder any sum: oracles compare results bit for bit.
  */
 public final class Trainer {
   private static final double BETA_1 = 0.9;
@@ -57,7 +57,6 @@ public final class Trainer {
     }
   }
 
-  /** Returns the initial checkpoint, whose weights are derived from the job's seed. */
   public Checkpoint start() {
     Numbers numbers = new Numbers(plan.seed(), 0);
     double[] weights = new double[plan.parameters()];
@@ -70,7 +69,7 @@ public final class Trainer {
   }
 
   /**
-   * Trains one segment and returns the next checkpoint. The last segment may be shorter.
+   * Trains from a checkpoint to the next one, or to the end of the job if that comes first.
    *
    * @param from the starting checkpoint, which is not modified
    */

@@ -12,7 +12,7 @@ import network.assay.contracts.protocol.ProtocolException;
  * samples ‖ samples × (features × f32 ‖ u8 label)}.
  */
 public final class TrainingInput {
-  /** Limits a checkpoint, which holds three doubles per parameter, to 786 kB. */
+  /** The most model parameters. A checkpoint has three doubles per parameter, so up to 786 kB. */
   public static final int PARAMETERS_MAX = 32_768;
 
   public static final int SEGMENTS_MAX = 4_096;
@@ -23,7 +23,7 @@ public final class TrainingInput {
    */
   private static final long SEGMENT_WORK_MAX = 1L << 31;
 
-  /** The limit on parameters × samples per job, which oracles may have to re-run in full. */
+  /** The limit on a job's total work (parameters × samples), so that oracles can re-run it all. */
   public static final long WORK_MAX = 1L << 36;
 
   private static final int VERSION = 1;

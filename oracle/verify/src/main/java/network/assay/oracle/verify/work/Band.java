@@ -23,12 +23,12 @@ public record Band(String precision, double accepted) {
   /** The distance above which a result is rejected, in multiples of {@link #accepted}. */
   public static final double MARGIN = 4;
 
-  /** The largest accepted distance of a row, in multiples of {@link #accepted}. */
+  /** The largest accepted distance for {@link MixedRows}, in multiples of {@link #accepted}. */
   public static final double ROWS = 2;
 
   /**
    * Returns the tolerance for a number format, or empty if the format is unsupported. For example,
-   * int8 is unsupported because its sums differ between machines as much as wrong answers do.
+   * int8 is unsupported because honest int8 results differ between machines as much as wrong ones.
    */
   public static Optional<Band> of(String precision) {
     return switch (precision) {

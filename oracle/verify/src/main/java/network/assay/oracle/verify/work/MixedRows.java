@@ -4,27 +4,28 @@ import java.nio.charset.StandardCharsets;
 import network.assay.contracts.protocol.Keccak;
 
 /**
- * Mixes a passage's last hidden states into the rows that a provider commits to (docs/PROTOCOL.md,
- * 4). Each row is a signed sum of all states, so any sampled row tests the whole passage.
+ * Computes the rows that a provider commits to for a passage of text (docs/PROTOCOL.md, 4). Each
+ * row adds or subtracts the model's last hidden state of every token, so any sampled row tests the
+ * whole passage.
  *
  * <p>A rounding outlier in one state is averaged out, while a wrong token affects every sum even if
  * it leaves most states of a long passage unchanged (decision 0015).
  *
- * <p>Row t of T is the sum over all tokens u of ±x(u) / (‖x(u)‖·√T), so its norm is about one. The
- * sign is negative if the number of set bits in (t AND u), plus token u's sign bit, is odd.
+ * <p>For T tokens with the states x(u), row t is the sum over all u of ±x(u) / (‖x(u)‖·√T), so its
+ * norm is about one. The sign is negative if bitCount(t AND u) plus u's sign bit is odd.
  */
 public final class MixedRows {
 
-  /** The tokens' sign bits. Token u uses bit u mod 256, counted from the most significant. */
+  /** Fixed pseudo-random sign bits. Token u uses bit u mod 256, most significant bit first. */
   private static final byte[] SIGNS =
       Keccak.hash("assay/rows/v1".getBytes(StandardCharsets.UTF_8)).toArray();
 
   private MixedRows() {}
 
   /**
-   * Mixes the rows in double precision with T·log T row additions, and rounds once at the end.
+   * Computes the mixed rows in double precision, and rounds once. A zero state adds nothing.
    *
-   * @param lastHidden [tokens][dim], non-empty, rectangular and finite; a zero row adds nothing
+   * @param lastHidden the last hidden state of each token; non-empty, rectangular and finite
    * @return the mixed rows, in the same shape
    */
   public static float[][] of(float[][] lastHidden) {

@@ -40,8 +40,8 @@ public interface ModelRunner {
     boolean keptFilesOf(long jobId);
 
     /**
-     * Re-runs one unit of the job and checks the provider's output. The unit may also read files
-     * that are not in {@code input}, which the device uploaded for the job's sample.
+     * Re-runs one unit of the job and checks the provider's output. The unit's files come from
+     * {@code input} or from the files that the device uploaded separately for this job.
      */
     Finding check(long jobId, UnitTask task, FilePackage.Input input);
   }
@@ -49,7 +49,6 @@ public interface ModelRunner {
   /** A loaded chat model. Thread-safe. */
   interface Talker {
 
-    /** Returns the model's number format; see {@link Model#precision}. */
     String precision();
 
     /**
@@ -97,17 +96,17 @@ public interface ModelRunner {
     /** Returns the model's number format, such as {@code fp32}. The model's hash covers it. */
     String precision();
 
-    /** Returns the number of values in each row and in each embedding. */
+    /** Returns the length of the model's embeddings and of its hidden states. */
     int dimensions();
 
     /** Returns the passage's token count, at least one, without running the model. */
     int tokens(String passage);
 
     /**
-     * Runs one passage without batching.
+     * Runs the model on one passage of text, without batching.
      *
-     * @throws IllegalStateException if the run fails on this machine; the finding is then
-     *     inconclusive, never against the provider
+     * @throws IllegalStateException if the run fails on this machine, which is not the provider's
+     *     fault
      */
     Rerun run(String passage);
   }
@@ -117,6 +116,6 @@ public interface ModelRunner {
    *
    * @param rows the last hidden states after {@link MixedRows}, indexed as [token][dimension]
    */
-  @SuppressWarnings("ArrayRecordComponent") // compared number by number, never with equals
+  @SuppressWarnings("ArrayRecordComponent") // this record is never compared with equals
   record Rerun(float[][] rows, float[] embedding) {}
 }

@@ -24,7 +24,7 @@ import network.assay.oracle.verify.Finding;
  */
 public final class OpenedRows {
 
-  /** The maximum number of openings per job: one received through each oracle, plus spares. */
+  /** The maximum number of openings per job: twice the size of the largest committee. */
   public static final int OPENINGS_MAX = 62;
 
   private final WorkCommit commit;
@@ -38,7 +38,7 @@ public final class OpenedRows {
   }
 
   /** A verified row: the provider's values for one token, and the embedding of its passage. */
-  @SuppressWarnings("ArrayRecordComponent") // compared number by number, never with equals
+  @SuppressWarnings("ArrayRecordComponent") // this record is never compared with equals
   public record Opened(int row, RowMap.Place place, float[] mixed, float[] embedding) {}
 
   /**
@@ -164,7 +164,7 @@ public final class OpenedRows {
     return Finding.accepted("where it belongs");
   }
 
-  /** Checks that every row sampled by any oracle has been opened. */
+  /** Checks that the device has sent every row that any oracle sampled. */
   private Finding completeness(List<RevealedDraw> draws) {
     SortedSet<Integer> pending = new TreeSet<>();
     for (RevealedDraw draw : draws) {

@@ -1,12 +1,12 @@
 package network.assay.oracle.verify.work;
 
-/** The relative L2 distance ‖got − want‖₂ / ‖want‖₂, summed in double precision and index order. */
+/** Computes L2 distances between vectors. Sums use double precision and run in index order. */
 public final class RelativeL2 {
 
   private RelativeL2() {}
 
   /**
-   * The relative distance of {@code got} from {@code want}.
+   * Returns the relative distance ‖got − want‖₂ / ‖want‖₂.
    *
    * @return at least 0; NaN or infinite if a vector holds such a value or {@code want} is zero
    * @throws IllegalArgumentException if the lengths differ

@@ -19,7 +19,6 @@ public final class RowMap {
   /** A row's position: its passage (unit) and its token within that passage. */
   public record Place(int unit, int token) {}
 
-  /** Builds the map from each passage's token count under the given model. */
   public static RowMap of(List<String> passages, ModelRunner.Model model) {
     long[] firstRow = new long[passages.size() + 1];
     for (int unit = 0; unit < passages.size(); unit++) {
@@ -36,11 +35,6 @@ public final class RowMap {
     return firstRow[units()];
   }
 
-  /**
-   * Returns the unit and token of a row.
-   *
-   * @throws IndexOutOfBoundsException if there is no such row
-   */
   public Place place(long row) {
     if (row < 0 || row >= rows()) {
       throw new IndexOutOfBoundsException("expected a row below " + rows() + ", got " + row);

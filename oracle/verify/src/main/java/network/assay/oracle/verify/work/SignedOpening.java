@@ -16,7 +16,7 @@ import network.assay.contracts.protocol.WorkCommit;
  *
  * @param bytes the encoded opening; for embeddings, as {@link OpenedRow#encode} writes it
  */
-@SuppressWarnings("ArrayRecordComponent") // opaque bytes, hashed once
+@SuppressWarnings("ArrayRecordComponent") // this record is never compared with equals
 public record SignedOpening(byte[] bytes, Signature signature) {
 
   /**
@@ -25,7 +25,7 @@ public record SignedOpening(byte[] bytes, Signature signature) {
    */
   public static final int BYTES_MAX = 1 << 20;
 
-  /** Whether the job's device signed exactly these bytes as an opening of this work. */
+  /** Whether {@code device} signed these bytes as an opening for the job of {@code commit}. */
   public boolean isBy(Address device, WorkCommit commit, Eip712Domain market) {
     if (bytes.length > BYTES_MAX) {
       return false;

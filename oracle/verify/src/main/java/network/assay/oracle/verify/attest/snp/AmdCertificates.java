@@ -16,7 +16,6 @@ import network.assay.oracle.verify.attest.x509.Cert;
  * untrusted until their chain is verified. Parsed certificates are cached by their hash.
  */
 final class AmdCertificates {
-  /** The maximum number of candidate certificates for one report. */
   private static final int CERTS_MAX = 96;
 
   private static final int PER_ITEM_MAX = 8;

@@ -155,7 +155,6 @@ public record XmlSignature(
     }
   }
 
-  /** Hashes the bytes with the named algorithm: SHA-256, SHA-384 or SHA-512. */
   public static byte[] digest(String hash, byte[] bytes) {
     if (!DIGESTS.containsValue(hash)) {
       throw malformed(hash, "SHA-256, SHA-384 or SHA-512");

@@ -19,14 +19,15 @@ import network.assay.contracts.protocol.work.OperandGenerator.Matrix;
 import network.assay.oracle.verify.Finding;
 
 /**
- * Checks that the opened rows of a generated matrix product were committed and are rows of A·B.
+ * Checks that sampled rows of a device's matrix product C = A·B match its commitment and are
+ * correct. Each round of the work generates its own A and B from a seed.
  *
  * <p>Each sampled row needs a Merkle proof to the committed roots, and must satisfy C_i·r =
  * A_i·(B·r) for this oracle's secret vector r. A wrong row passes with probability 2^−61. If a
- * fraction f of each round's rows is wrong, the work passes with probability (1−f)^(rows opened):
- * 2.8·10^−9 at f = 5 % with three rounds of 128.
+ * fraction f of each round's rows is wrong, the work passes with probability (1−f)^(rows sampled):
+ * 2.8·10^−9 at f = 5 % with three rounds of 128 sampled rows.
  *
- * <p>The opening is streamed, so only a few rows are in memory.
+ * <p>The rows are streamed, so only a few are in memory.
  *
  * <p>Safety requires that the provider knew neither the sample nor r when it committed.
  */

@@ -6,13 +6,12 @@ final class Mersenne61 {
 
   private Mersenne61() {}
 
-  /** Reduces an unsigned 64-bit value modulo P. */
   static long reduce(long bits) {
     long folded = fold(bits);
     return folded >= P ? folded - P : folded;
   }
 
-  /** Partially reduces a value to at most P + 7, which is enough to keep adding to it. */
+  /** Partly reduces a value modulo P, to at most P + 7, so that more additions do not overflow. */
   static long fold(long bits) {
     return (bits & P) + (bits >>> 61);
   }
@@ -31,7 +30,6 @@ final class Mersenne61 {
     return reduce((low & P) + (high << 3 | low >>> 61));
   }
 
-  /** Multiplies a field element by a signed integer, modulo P. */
   static long times(int signed, long element) {
     long product = times(Math.abs((long) signed), element);
     return signed < 0 && product != 0 ? P - product : product;

@@ -3,8 +3,8 @@ package network.assay.oracle.verify.work.gemm;
 import java.util.random.RandomGenerator;
 
 /**
- * An oracle's secret random vector r modulo 2^61 − 1, which checks one matrix product. It is never
- * revealed, because a provider that knew r before committing could pass a wrong matrix.
+ * An oracle's secret random vector r modulo 2^61 − 1, for checking one matrix product. It is never
+ * revealed, because a provider that knew r before committing could cheat undetected.
  */
 final class PrivateVector {
   private final long[] elements;
@@ -36,7 +36,6 @@ final class PrivateVector {
     return elements[i];
   }
 
-  /** Returns the dot product of {@code entries} and this vector, modulo 2^61 − 1. */
   long times(int[] entries) {
     long sum = 0;
     for (int j = 0; j < elements.length; j++) {

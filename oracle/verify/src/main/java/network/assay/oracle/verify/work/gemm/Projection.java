@@ -30,7 +30,7 @@ final class Projection {
     this.sum = total;
   }
 
-  /** Computes B·r for the round with this seed. r has one element per column of B. */
+  /** Computes B·r, where the matrix B is generated from the seed. */
   static Projection of(Bytes32 seed, PrivateVector r) {
     int n = r.size();
     long[] digits = new long[n];
@@ -68,8 +68,8 @@ final class Projection {
   }
 
   /**
-   * Adds eight rows of Bᵀ, weighted through the tables, to the sums in {@code digits}. Each sum
-   * stays near 2^61 after {@code fold}, so adding four table entries cannot overflow 64 bits.
+   * Multiplies eight rows of Bᵀ by their elements of r, by table lookup, and adds the products to
+   * {@code digits}. {@code fold} keeps each sum near 2^61, so no addition overflows 64 bits.
    */
   private static void addRows(long[] digits, byte[][] rows, long[][] tables) {
     byte[] p0 = rows[0];
