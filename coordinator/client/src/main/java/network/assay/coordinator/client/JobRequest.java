@@ -195,7 +195,7 @@ public record JobRequest(
     return with(parts -> parts.deviceClass = wanted);
   }
 
-  /** Returns a copy with these hardware requirements. A container gets the requested GPUs. */
+  /** Returns a copy with these hardware requirements, and with their GPU count in its container. */
   public JobRequest on(HardwareWish wish) {
     return with(parts -> {
       parts.hardware = wish;
@@ -203,7 +203,7 @@ public record JobRequest(
     });
   }
 
-  /** Returns a copy whose container input will be sealed to the device that is chosen. */
+  /** Returns a copy whose container input will be encrypted to the key of the chosen device. */
   public JobRequest sealed(SealWish wish) {
     return with(parts -> parts.seal = Optional.of(wish));
   }
@@ -224,7 +224,6 @@ public record JobRequest(
     return with(parts -> parts.priceMax = price);
   }
 
-  /** Returns a copy with these allowed and excluded providers. */
   public JobRequest ownedBy(OwnerWish wish) {
     if (wish.equals(hardware.owners())) {
       return this;
@@ -247,8 +246,8 @@ public record JobRequest(
 
   /** Refuses a job that no device would take, before anything is sent or signed. */
   void requireAdmissible() {
-    // A request with secrets is valid only once its input is sealed. So the check is skipped until
-    // then, and this method is called again after sealing.
+    // Skip the check while the input still has to be encrypted, because a request with secrets is
+    // valid only after that. This method is called again after encryption.
     Optional<Refusal> refusal =
         seal.isPresent() ? Optional.empty() : AdmissionRules.check(spec(), input);
     if (refusal.isPresent()) {
@@ -289,7 +288,8 @@ public record JobRequest(
               + CREDENTIALS_SEAL);
     }
     if (!large.isEmpty()) {
-      // An upload belongs to one order, so the second replica would fail after the first is paid.
+      // Large files are uploaded for one order only. The second replica's order would fail after
+      // the first replica's order has been paid.
       throw new ConsumerException(
           "CANNOT_REPLICATE",
           "The input files of a replicated job may have at most %d KiB together. Put larger data into the image."
@@ -331,7 +331,7 @@ public record JobRequest(
             budget.isPresent() ? ContainerFeature.VOUCHERS : ContainerFeature.PAID_ON_DELIVERY));
   }
 
-  /** Returns the pricing unit that an offer must have for this request. */
+  /** Returns the offer's required pricing unit: per second with a budget, otherwise fixed. */
   int unit() {
     return budget.isPresent() ? Offer.RATE : Offer.FIXED;
   }
@@ -341,7 +341,6 @@ public record JobRequest(
     return budget.orElse(priceMax);
   }
 
-  /** Builds the body of a quote request for this job. */
   ObjectNode ask(byte[] spec) {
     ObjectNode body = CoordinatorApi.JSON.createObjectNode();
     body.put("spec", new String(spec, StandardCharsets.UTF_8));
@@ -365,7 +364,6 @@ public record JobRequest(
         : EvidenceBundle.CIPHERTEXT_BYTES_MAX;
   }
 
-  /** Returns a container's specification for the given input root and length. */
   static JobSpec specOf(ContainerJob job, Bytes32 inputRoot, int inputBytes) {
     return JobSpec.ofContainer(job, inputRoot, inputBytes, EvidenceBundle.CIPHERTEXT_BYTES_MAX);
   }

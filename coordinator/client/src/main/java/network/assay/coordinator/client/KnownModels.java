@@ -8,7 +8,6 @@ import network.assay.contracts.protocol.ModelNames;
 public final class KnownModels {
   private KnownModels() {}
 
-  /** Returns the name of a model hash, if this client knows it. */
   public static Optional<String> name(Bytes32 hash) {
     return ModelNames.of(hash);
   }

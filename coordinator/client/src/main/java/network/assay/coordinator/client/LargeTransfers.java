@@ -61,7 +61,6 @@ final class LargeTransfers {
         signer);
   }
 
-  /** Opens a file's content for reading from a byte offset. */
   interface Content {
     InputStream from(long offset) throws IOException;
   }

@@ -56,7 +56,7 @@ public final class NpyWriter {
     String text =
         "{'descr': '%s', 'fortran_order': False, 'shape': (%s%s), }"
             .formatted(type, sizes, shape.length == 1 ? "," : "");
-    int length = Math.ceilDiv(10 + text.length() + 1, 64) * 64; // data is 64-byte aligned
+    int length = Math.ceilDiv(10 + text.length() + 1, 64) * 64; // .npy aligns data to 64 bytes
     return ByteBuffer.allocate(length)
         .order(ByteOrder.LITTLE_ENDIAN)
         .put(MAGIC)

@@ -36,7 +36,10 @@ public final class OrderFollower {
     return read(api.get("/v1/jobs/" + id));
   }
 
-  /** Whether the consumer's wallet has stopped a job that is paid only on acceptance. */
+  /**
+   * Whether the job is paid only if the consumer accepts its result, and the consumer has already
+   * stopped it with a wallet transaction.
+   */
   private static boolean refusesAcceptance(JsonNode job) {
     String text = job.path("spec").asString("");
     if (!job.path("endedByWallet").asBoolean(false) || text.isEmpty()) {
@@ -79,7 +82,7 @@ public final class OrderFollower {
   }
 
   private static Optional<JobStatus.Metered> metered(JsonNode node) {
-    // A job has no billing status until it is open.
+    // A metered job has no billing status until it is opened on chain.
     return node.path("runUntilS").asLong(0) == 0
         ? Optional.empty()
         : Optional.of(
@@ -202,9 +205,7 @@ public final class OrderFollower {
       this.progress = progress;
     }
 
-    /**
-     * Whether the last poll showed that the wallet stopped the job, so no result will be accepted.
-     */
+    /** Whether the last poll showed that the consumer stopped the job and will accept no result. */
     boolean isAbandoned() {
       return abandoned;
     }

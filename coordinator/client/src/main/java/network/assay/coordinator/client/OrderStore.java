@@ -85,7 +85,7 @@ public final class OrderStore {
     try {
       Files.createLink(choice, mine); // atomic, and never replaces an existing file
     } catch (FileAlreadyExistsException e) {
-      // The earlier choice remains.
+      // Another call has already chosen an order, and that choice remains.
     } catch (IOException | UnsupportedOperationException e) {
       throw new ConsumerException(
           "CANNOT_STORE",
@@ -106,7 +106,10 @@ public final class OrderStore {
     write(folder.resolve(Bytes32.fromHex(orderHash).hex() + ".result"), blob);
   }
 
-  /** Stores an order's input, for a contract's later submission or to check an exact result. */
+  /**
+   * Stores an order's input. It is needed later to submit an order that a contract funds, or to
+   * verify the result of a bit-exact workload.
+   */
   void keepInput(String orderHash, byte[] input) {
     write(folder.resolve(Bytes32.fromHex(orderHash).hex() + ".input"), input);
   }
@@ -123,12 +126,12 @@ public final class OrderStore {
     return kept(folder.resolve(first(orderHash) + ".text")).map(bytes -> new String(bytes, UTF_8));
   }
 
-  /** Records, before insurance is bought, that the order may have funds in the insurance pool. */
+  /** Marks an order as possibly insured. It is called before the insurance is bought. */
   void keepCover(String orderHash, long jobId) {
     write(coverFile(orderHash), JobIds.text(jobId).getBytes(UTF_8));
   }
 
-  /** Returns the id of the order's insured job, or empty if it has no open insurance. */
+  /** Returns the job id that {@link #keepCover} stored, or empty if the order is not marked. */
   Optional<Long> coveredJob(String orderHash) {
     return kept(coverFile(orderHash))
         .map(bytes -> Long.parseUnsignedLong(new String(bytes, UTF_8).strip()));
@@ -225,7 +228,7 @@ public final class OrderStore {
     return withFile(".json");
   }
 
-  /** The orders that may have money in the insurance pool. */
+  /** Returns the orders that are marked as possibly having funds in the insurance pool. */
   List<OrderFile> covered() {
     return withFile(".cover");
   }

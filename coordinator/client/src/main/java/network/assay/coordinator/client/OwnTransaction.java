@@ -65,12 +65,12 @@ public final class OwnTransaction {
     return send(intent, TIMEOUT_MIN_S);
   }
 
-  /** Sends a transaction, and waits at least this long for it to be mined. */
+  /** Sends a transaction and waits until it is mined. The timeout is at least timeoutMinS. */
   public String send(Function<AssayContracts, TxIntent> intent, long timeoutMinS) {
     return withSender((rpc, sender) -> send(intent, rpc, sender, timeoutMinS));
   }
 
-  /** Calls {@code work} with a transaction sender for this wallet. The caller must start it. */
+  /** Calls {@code work} with this wallet's transaction sender, which {@code work} must start. */
   public <T> T withSender(BiFunction<RpcEndpoints, TransactionSender, T> work) {
     try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(rpcUrls, deployment.chainId()));
         SqliteStore store = SqliteStore.open(journal);
@@ -131,7 +131,7 @@ public final class OwnTransaction {
     }
   }
 
-  /** Throws NO_GAS if the wallet lacks ETH, which is usual if it has only signed payments. */
+  /** Throws NO_GAS if the wallet lacks ETH. That is common, as signing payments needs no ETH. */
   private void requireGas(RpcEndpoints rpc) {
     if (!canPay(rpc, wallet.address(), new GasEstimator(rpc, wallet.address()).transferGas())) {
       BigInteger has = ethBalance(rpc, wallet.address());

@@ -47,7 +47,6 @@ public final class ReplicaOrders {
     }
   }
 
-  /** A result and the status of the order that delivered it. */
   public record Result(JobStatus status, DecryptedResult content) {}
 
   /**

@@ -24,7 +24,6 @@ public record ReplicaWish(int count, Optional<Replicas.Likeness> pictures) {
     }
   }
 
-  /** Creates settings that require the files to be equal byte for byte. */
   public static ReplicaWish of(int count) {
     return new ReplicaWish(count, Optional.empty());
   }

@@ -51,7 +51,6 @@ public final class ResultService {
     return looked.result();
   }
 
-  /** A checked result, with its sealed bytes. */
   private record Looked(DecryptedResult result, byte[] blob) {}
 
   private Looked look(String orderHash, String jobId) {

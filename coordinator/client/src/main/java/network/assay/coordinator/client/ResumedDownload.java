@@ -38,7 +38,7 @@ final class ResumedDownload {
       } catch (IOException e) {
         last = e;
         if (content.size() == 0 && isNobodyThere(e)) {
-          break; // the caller decides whether to retry
+          break; // the server is unreachable, so let the caller decide whether to retry
         }
         pause();
       }

@@ -12,7 +12,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Waits for the result of work, which has several orders if a device failed and was replaced. */
+/**
+ * Waits for a job's result. The job has several orders if it was reordered after a device failed.
+ */
 final class WorkFollower {
   private final OrderFollower orders;
   private final OrderStore store;
@@ -26,7 +28,7 @@ final class WorkFollower {
     this.mover = mover;
   }
 
-  /** Waits for a result. {@code said} is told when the work is ordered again, or cannot be. */
+  /** Waits for a result. {@code said} receives messages about reordering from another device. */
   JobStatus awaitResult(
       String id, Duration limit, Consumer<JobStatus> progress, Consumer<String> said) {
     long end = System.nanoTime() + limit.toNanos();
@@ -87,7 +89,7 @@ final class WorkFollower {
         if (watches.size() == 1 || e.reason().equals("INTERRUPTED")) {
           throw e;
         }
-        // An unknown order was signed but never sent, so it is not a failed poll.
+        // UNKNOWN_JOB means that the order was signed but never sent, which is not a failure.
         missed |= !e.reason().equals("UNKNOWN_JOB");
       }
     }

@@ -149,7 +149,7 @@ final class WorkMover {
     }
 
     private void move(JobRequest asked, List<JobStatus> all, List<JobStatus> lost) {
-      // This class stops only replaced orders, so a stopped newest order is the user's decision.
+      // This class never stops the newest order. If that order is stopped, the user stopped it.
       if (changes.isStopped(all.getLast().orderHash())) {
         say(gone(lost) + "; the order was stopped, so the work is not ordered again");
         return;
@@ -163,7 +163,7 @@ final class WorkMover {
         var _ = purchases.sendSurely(purchase);
       } catch (ConsumerException e) {
         if (e.reason().endsWith("_EXPIRED")) {
-          signed = null; // it has expired, so sign a new one next time
+          signed = null; // the signed order has expired, so sign a new order next time
         }
         throw e;
       }

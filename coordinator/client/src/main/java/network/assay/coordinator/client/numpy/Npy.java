@@ -116,7 +116,6 @@ public final class Npy {
     return type.charAt(1) - '0';
   }
 
-  /** Returns the shape as text, such as 3×4. */
   public String shape() {
     return Arrays.stream(shape).mapToObj(String::valueOf).collect(Collectors.joining("×"));
   }
@@ -178,7 +177,6 @@ public final class Npy {
     };
   }
 
-  /** Returns an entry of a matrix of any numeric type, converted to a float. */
   public float real(int row, int column) {
     int at = place(row, column);
     return switch (type) {

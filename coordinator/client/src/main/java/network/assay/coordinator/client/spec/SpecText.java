@@ -59,7 +59,7 @@ public final class SpecText {
   private static final Pattern NULLABLE_FIELDS =
       Pattern.compile("/(services|volumes|networks|profiles|x-[^/]*)(/.*)?");
 
-  /** Matches artifacts of copying from a web page, for which parsers give obscure errors. */
+  /** Matches code fences and non-breaking spaces from pasted text, which confuse the parsers. */
   private static final Pattern PASTED = Pattern.compile("(?m)^```|^ *\u00a0|:\u00a0");
 
   private static final Pattern YAML_PLACE = Pattern.compile(", line ([0-9]+), column ([0-9]+)");

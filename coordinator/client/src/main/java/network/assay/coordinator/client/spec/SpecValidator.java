@@ -25,7 +25,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Validates a specification against the schema, and against the rules that span several fields. */
 public final class SpecValidator {
-  /** The name of the JSON Schema, a classpath resource in this package. */
   public static final String SCHEMA = "job-spec-2.schema.json";
 
   private static final int PROBLEMS_MAX = 50;
@@ -80,7 +79,7 @@ public final class SpecValidator {
         .toList();
   }
 
-  /** Checks the values whose form the schema allows, but which may be zero, too large or unsafe. */
+  /** Rejects values that pass the schema but are invalid, for example zero or too large. */
   private void values(SpecText text, List<SpecProblem> out) {
     JsonNode spec = text.tree();
     List<String> sizes = new ArrayList<>(SIZES);
@@ -187,7 +186,6 @@ public final class SpecValidator {
     }
   }
 
-  /** Converts a validated size to bytes, or returns the default if it is absent. */
   static long bytes(JsonNode size, long otherwise) {
     if (size.isIntegralNumber()) {
       return size.longValue();

@@ -19,7 +19,7 @@ import network.assay.coordinator.client.cli.options.ClientOptions;
 
 /** Withdraws a consumer's credit. If the wallet has no ETH for gas, the coordinator relays it. */
 final class ChainWithdrawal {
-  /** The most polls. At four a second, they cover the time of a few blocks. */
+  /** The most polls of the chain while waiting for a transaction, at four polls a second. */
   private static final int LOOKS = 120;
 
   private final List<URI> rpcUrls;
@@ -44,8 +44,8 @@ final class ChainWithdrawal {
   /**
    * An account's funds in the contracts, in token base units.
    *
-   * @param ripe the amount that can be claimed as credit now
-   * @param waits the amount that waits for the end of its challenge windows
+   * @param ripe the amount that has matured, and can be claimed as credit now
+   * @param waits the amount that is locked until its challenge windows end
    * @param transactions the account's nonce
    */
   private record Held(
@@ -89,7 +89,10 @@ final class ChainWithdrawal {
         "The chain does not show the coordinator's withdrawal yet. Run the command again.");
   }
 
-  /** Falls back to the wallet's own gas, because a small ETH balance may still be enough. */
+  /**
+   * Withdraws with the wallet's own gas after the coordinator refused to relay the withdrawal. A
+   * small ETH balance may still be enough.
+   */
   private Withdrawn withOwnGasAfter(ConfigProblem refusal, Address to) {
     try {
       return withOwnGas(look(), to);

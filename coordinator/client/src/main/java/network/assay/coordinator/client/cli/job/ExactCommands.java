@@ -33,7 +33,6 @@ import picocli.CommandLine.Spec;
 final class ExactCommands {
   private ExactCommands() {}
 
-  /** The options for the price limit and the hardware. */
   static final class Terms {
     @Option(
         names = "--max-price",

@@ -83,8 +83,8 @@ final class StopCommand implements Callable<Integer> {
   }
 
   /**
-   * Stops the other orders for the same work, and returns the text to print. With --on-chain they
-   * are only listed, because the user may just want a faster refund of one failed order.
+   * Stops the other orders for the same work, and returns the text to print. With --on-chain it
+   * only lists them, because the user may just want a faster refund of one failed order.
    */
   private String stopOthers(ConsumerClient client, WalletOrders wallet, Map<String, Object> out) {
     List<String> others = client.othersAtWork(Bytes32.fromHex(id).hex());
@@ -188,7 +188,7 @@ final class StopCommand implements Callable<Integer> {
       LockSupport.parkNanos(PAUSE.toNanos());
       stopped = wallet.stop(order);
     }
-    // For an on-chain stop, do not end the billing: the consumer still pays for the time used.
+    // With --on-chain, skip endBilling, so that the consumer still pays for the time used.
     return stopped.billing() && rpc.isEmpty() ? wallet.endBilling(order) : stopped;
   }
 

@@ -174,7 +174,7 @@ public final class ModelCommands implements Runnable {
       if (models.stream().anyMatch(model -> model.containsKey(column))) {
         List<String> cells = new ArrayList<>();
         cells.add(column.replaceAll("([A-Z])", " $1").toUpperCase(Locale.ROOT));
-        // Any account can register a model, so its text must not control the terminal.
+        // Any account can register a model, so replace control characters in its text.
         models.forEach(
             model -> cells.add(PrintableText.of(model.getOrDefault(column, "-").toString(), "?")));
         int width = cells.stream().mapToInt(String::length).max().orElseThrow();

@@ -44,7 +44,6 @@ import picocli.CommandLine.Option;
  * a script sets them only once.
  */
 public final class ClientOptions {
-  /** The help text for a parameter that is passed to {@link #orderOf}. */
   public static final String ORDER_HELP = "The order's name, its hash or a job id.";
 
   /** The size limit of key files and deployment files. */
@@ -123,7 +122,10 @@ public final class ClientOptions {
     return deployment != null || network() != null;
   }
 
-  /** Returns the network's URL or file from --network, ignoring the values "open" and "none". */
+  /**
+   * Returns the network's URL or file. It skips the --network values "open" and "none", which set a
+   * container's internet access instead.
+   */
   private @Nullable String network() {
     return only(networks.stream().filter(value -> !TRAFFIC.contains(value)).toList())
         .orElseGet(NetworkOption::variable);
@@ -164,8 +166,8 @@ public final class ClientOptions {
   }
 
   /**
-   * Returns the secret backup setting of a service or cluster. A marker file in its subfolder
-   * remembers --local-secrets for later commands.
+   * Returns the settings for backing up a service's or cluster's secrets at the coordinator. If
+   * --local-secrets is given, a marker file in the subfolder applies it to later commands too.
    */
   public SecretBackup backupOf(String subfolder) throws IOException {
     Path marker = orders.resolve(subfolder).resolve("local-secrets");
@@ -195,7 +197,8 @@ public final class ClientOptions {
   }
 
   /**
-   * Finds the file in the current orders folder, or switches to another of the wallet's folders.
+   * Looks for a file in the current orders folder. If it is missing there, switches to another of
+   * the wallet's orders folders that has it.
    *
    * @param file a relative path that is unique to one purchase
    * @return whether any folder has the file
@@ -242,7 +245,7 @@ public final class ClientOptions {
     return maxGas.consent();
   }
 
-  /** Returns the image that the coordinator reports its nodes to have, if any. */
+  /** Returns the container image that the coordinator suggests, if any. */
   public Optional<String> proposedImage() {
     try (CoordinatorApi api = new CoordinatorApi(coordinator())) {
       return Optional.of(api.get("/v1/network").path("containerImage").asString(""))

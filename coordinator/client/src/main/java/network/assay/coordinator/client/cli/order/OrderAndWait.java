@@ -121,7 +121,7 @@ public final class OrderAndWait {
     return run(spec, options, Work.of(request), Optional.empty(), keeping);
   }
 
-  /** Runs the work and returns the exit code. If {@code audited} is present, it tests providers. */
+  /** Runs the work and returns the exit code. With {@code audited}, providers are also tested. */
   public int run(
       CommandSpec spec,
       ClientOptions options,
@@ -177,7 +177,10 @@ public final class OrderAndWait {
     }
   }
 
-  /** Whether a container failed without network access, but could have had it (grade ACCEPTED). */
+  /**
+   * Whether a container failed while it had no network access, although its grade (ACCEPTED) would
+   * have allowed access.
+   */
   private static boolean failedOffline(
       JobRequest request, JobStatus status, Map<String, Object> summary) {
     boolean isOffline =
@@ -268,7 +271,7 @@ public final class OrderAndWait {
   private static void print(CommandSpec spec, ClientOptions options, Map<String, Object> summary) {
     BigInteger paid = new BigInteger(String.valueOf(summary.get("paid")));
     if (options.json() || !Output.isTerminal()) {
-      // Standard output is then read by a program and uses base units, so show dollars here.
+      // Standard output shows base units for scripts, so print the dollars on standard error.
       spec.commandLine().getErr().println("Total paid: " + Amounts.dollars(paid));
     }
     spec.commandLine()
@@ -276,7 +279,6 @@ public final class OrderAndWait {
         .println(options.json() ? CoordinatorApi.JSON.writeValueAsString(summary) : lines(summary));
   }
 
-  /** The state that a command needs while it waits for its orders. */
   private record Waiting(
       ConsumerClient client,
       ClientOptions options,

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 public final class HardwareOptions {
   private static final long GIB = 1L << 30;
 
-  /** Accepts both GB and GiB, because a GPU that is sold as 24 GB has less than 24 GiB. */
+  /** Matches a memory bound in GB or GiB. A GPU that is sold as 24 GB has less than 24 GiB. */
   private static final Pattern MEMORY = Pattern.compile("(>=|<=)([1-9][0-9]{0,4})(GB|GiB)");
 
   @Option(
@@ -145,12 +145,15 @@ public final class HardwareOptions {
     return toWish(cards == null ? 0 : cards);
   }
 
-  /** Returns a container's requirements. Describing a GPU without --gpus requests one GPU. */
+  /** Returns a container's requirements. GPU options without --gpus imply one GPU. */
   HardwareWish toContainerWish(HardwareWish file) {
     return applyTo(file, cards == null ? toRentalWish() : toWish());
   }
 
-  /** Merges options into the file's requirements. Even --gpus 0 replaces the file's GPU fields. */
+  /**
+   * Merges the options into the file's requirements. If --gpus is given, with any value including
+   * 0, the options replace all of the file's GPU requirements.
+   */
   private HardwareWish applyTo(HardwareWish file, HardwareWish options) {
     return cards == null ? over(file, options) : combine(options, file, options);
   }
@@ -192,7 +195,7 @@ public final class HardwareOptions {
             + ".");
   }
 
-  /** Returns a rental's requirements. Describing a GPU without a count requests one whole GPU. */
+  /** Returns a rental's requirements. GPU options without a GPU count imply one whole GPU. */
   public HardwareWish toRentalWish() {
     HardwareWish given = toWish();
     return given.cards() == 0 && describesGpu(given) ? toWish(1) : given;

@@ -151,7 +151,9 @@ public final class RequestOptions {
         options::isPrivate);
   }
 
-  /** Builds the work for a non-interactive caller, which cannot agree to a proposed image. */
+  /**
+   * Builds the work for a non-interactive caller. The coordinator's suggested image is not used.
+   */
   public Work toWork(Traffic wanted, Predicate<Path> isPrivate) {
     traffic = wanted;
     return toWork(
@@ -162,8 +164,8 @@ public final class RequestOptions {
    * Builds the work from the options.
    *
    * @param usual the default image for commands without --image
-   * @param proposed the coordinator's image, used only if the consumer {@code agrees}, because an
-   *     image's author controls the result
+   * @param proposed the image that the coordinator suggests. It is used only if the consumer {@code
+   *     agrees}, because an image's author controls the result.
    * @param isPrivate matches the files that must never be uploaded
    */
   Work toWork(

@@ -49,7 +49,7 @@ public final class RunCommand implements Callable<Integer> {
     }
     work.text().map(request::describe).ifPresent(err::println);
     Optional<AuditedJobs> audited = audit.toAudit(options, errand.rpc(), err::println);
-    // With --audit, a text of several jobs goes to run(), which rejects auditing embeddings.
+    // With --audit, even a multi-job text goes to run(), which refuses to audit embeddings.
     return work.jobs().size() > 1 && audited.isEmpty()
         ? errand.runSplit(spec, options, work, format)
         : errand.run(

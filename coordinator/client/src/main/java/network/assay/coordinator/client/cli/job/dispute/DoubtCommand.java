@@ -138,7 +138,7 @@ public final class DoubtCommand implements Callable<Integer> {
     out.put("bond", demand.bond().toString());
     out.put("challenger", demand.challenger().hex());
     out.put("answerUntilS", demand.answerUntil());
-    // The demand may be another account's, because an existing one for this entry is reused.
+    // The dispute may belong to another account, as an existing one for this entry is reused.
     boolean isOwn = demand.challenger().equals(options.wallet().address());
     String bond =
         (isOwn ? "your" : "another account's") + " bond of " + Units.dollars(demand.bond());
