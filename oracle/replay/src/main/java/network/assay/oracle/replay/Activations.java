@@ -4,12 +4,12 @@ import network.assay.oracle.verify.work.MixedRows;
 import network.assay.oracle.verify.work.Pooling;
 
 /**
- * The model's outputs for one passage.
+ * The embedding model's outputs for one passage.
  *
  * <p>Arrays are shared, not copied: treat them as read-only.
  *
  * @param tokenIds the 2 to 256 input tokens, with [CLS] first and [SEP] last
- * @param rows the finite {@link MixedRows} that a provider commits to, [tokens][hidden width]
+ * @param rows the {@link MixedRows} that a provider commits to, [tokens][hidden width], all finite
  * @param embedding the mean over all tokens, L2-normalised ({@link Pooling})
  */
 // Arrays are safe here because equals is never used, and copying 256 × 384 numbers on every read

@@ -69,7 +69,7 @@ final class BertText {
   private static String stripAccentsAndCase(String text) {
     String decomposed = Normalizer.normalize(text, Normalizer.Form.NFD);
     StringBuilder out = new StringBuilder(decomposed.length());
-    // Lower-cases each code point alone, as in training: no final sigma and no locale.
+    // Lower-case each code point alone, as in training, ignoring locale and Greek final sigma.
     decomposed
         .codePoints()
         .filter(c -> Character.getType(c) != Character.NON_SPACING_MARK)

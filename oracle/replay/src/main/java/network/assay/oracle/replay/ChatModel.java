@@ -109,9 +109,9 @@ public final class ChatModel implements AutoCloseable {
   }
 
   /**
-   * Evaluates a given answer, as specified by {@link ModelRunner.Talker#read}.
+   * Evaluates an existing answer in one pass ({@link ModelRunner.Talker#read}).
    *
-   * @throws ProtocolException if it contains an unknown token or the end token
+   * @throws ProtocolException if the answer contains an unknown token or the end token
    * @throws IllegalStateException if this handle is closed or the runtime fails
    */
   public ModelRunner.Reread read(Conversation asked, ChatAnswer answer) {

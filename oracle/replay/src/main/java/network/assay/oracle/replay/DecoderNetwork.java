@@ -21,7 +21,10 @@ import java.util.stream.LongStream;
  * past_key_values.N.key and .value. Outputs are logits and present.N.key and .value.
  */
 final class DecoderNetwork implements AutoCloseable {
-  /** Tokens per run. A run's memory is proportional to this times the context length. */
+  /**
+   * The most tokens per ONNX call. A call's memory use is proportional to this number multiplied by
+   * the context length.
+   */
   private static final int TOKENS_AT_ONCE = 128;
 
   private static final String PAST = "past_key_values.";
@@ -100,7 +103,9 @@ final class DecoderNetwork implements AutoCloseable {
           environment, LongBuffer.wrap(values), new long[] {1, values.length});
     }
 
-    /** Keeps the run's key-value cache for the next run, and passes on its logits. */
+    /**
+     * Keeps the result's key-value cache for the next call, and passes its logits to the callback.
+     */
     private void take(OrtSession.Result result, int tokens, int from, Logits logits) {
       close();
       for (String name : begin.keySet()) {

@@ -32,9 +32,9 @@ public final class ModelRegistry {
   public static final ModelId MINI_LM_BF16 = MINI_LM_FP32.in("bf16");
 
   /**
-   * MiniLM with 8-bit weights, in a quarter of the memory. Oracles cannot verify its results,
-   * because it has no tolerance. It is the cheap substitute that the fp32 tolerance must detect
-   * when a provider passes it off as fp32.
+   * MiniLM with 8-bit weights, in a quarter of the memory. No error tolerance is defined for it, so
+   * oracles cannot verify its results. It represents the cheap model that a cheating provider might
+   * run in place of fp32, which the fp32 check must detect.
    */
   public static final ModelId MINI_LM_INT8 =
       new ModelId(
@@ -76,7 +76,6 @@ public final class ModelRegistry {
 
   private ModelRegistry() {}
 
-  /** Every model of this build, in a fixed order. */
   public static List<ModelId> known() {
     return KNOWN;
   }
@@ -90,7 +89,6 @@ public final class ModelRegistry {
     return KNOWN.stream().filter(model -> model.name().equals(name)).findFirst();
   }
 
-  /** Finds a model by its {@link ModelId#modelHash()}. */
   public static Optional<ModelId> byHash(Bytes32 modelHash) {
     return KNOWN.stream().filter(model -> model.modelHash().equals(modelHash)).findFirst();
   }

@@ -16,7 +16,7 @@ final class SharedModels {
 
   private SharedModels() {}
 
-  /** A loaded model and how many handles are open on it. */
+  /** A loaded model and its reference count. */
   static final class Shared {
     final OnnxNetwork network;
     final WordPieceTokenizer tokenizer;
@@ -28,7 +28,7 @@ final class SharedModels {
     }
   }
 
-  /** Returns the cache key. A model's precision profiles share their files and their session. */
+  /** Returns the cache key. Precision variants with the same files share one ONNX session. */
   private static String files(ModelId model) {
     return model.weightsSha256() + model.tokenizerSha256();
   }

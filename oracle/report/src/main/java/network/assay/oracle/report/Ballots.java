@@ -14,9 +14,9 @@ import network.assay.contracts.protocol.consensus.Proposal;
 import network.assay.contracts.protocol.consensus.RoundChange;
 
 /**
- * The votes that this node has signed at one height, and the pending effects of the state machine's
- * step. It signs at most one value per vote kind and round, even across restarts. A vote's {@link
- * Effect.Persist} is emitted at signing, so it always precedes sending the vote.
+ * Holds the votes that this node has signed at one consensus height, and collects the effects to
+ * execute. It signs at most one value per vote kind and round, even across restarts. Signing emits
+ * an {@link Effect.Persist}, so a vote is stored before it is sent.
  */
 final class Ballots {
   private record Slot(String kind, long round) {}
@@ -89,12 +89,11 @@ final class Ballots {
     roundMax = Math.max(roundMax, round);
   }
 
-  /** Returns this node's vote of this kind and round, for any value. */
+  /** Returns the vote of this kind that this node signed in the round, if there is one. */
   Optional<Signed<? extends TypedStruct>> of(String kind, long round) {
     return Optional.ofNullable(cast.get(new Slot(kind, round)));
   }
 
-  /** Returns the bodies of the votes that this node has signed at this height. */
   Set<TypedStruct> bodies() {
     Set<TypedStruct> bodies = new HashSet<>();
     cast.values().forEach(vote -> bodies.add(vote.body()));

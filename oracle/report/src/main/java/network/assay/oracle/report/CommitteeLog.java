@@ -19,8 +19,8 @@ import network.assay.contracts.protocol.consensus.Observation;
 import network.assay.contracts.protocol.consensus.Outcome;
 
 /**
- * One epoch's log of consecutive heights, each decided by an {@link OutcomeAgreement}. Chooses what
- * to propose and accept, and catches up with decisions made by peers.
+ * One epoch's log of consensus decisions, which are numbered by height. An {@link OutcomeAgreement}
+ * decides each height. The log chooses the proposals and catches up with peers.
  */
 public final class CommitteeLog implements OutcomeAgreement.Values {
   /**
@@ -35,7 +35,9 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
    */
   private static final int BUFFERED_MAX = 16;
 
-  /** Limit on decisions sent to one peer per block, as a decision is far larger than a request. */
+  /**
+   * The most decisions sent to one peer per chain block, since small requests get large replies.
+   */
   private static final int ANSWERS_MAX = 32;
 
   /**
@@ -44,7 +46,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
    */
   static final int UNREPORTED_MAX = 256;
 
-  /** A repeatedly failing leader gets a short timeout, except once in this many turns. */
+  /** A leader that keeps missing its turns gets the full timeout only once in this many turns. */
   private static final int FULL_TIME_EVERY = 4;
 
   /**
@@ -131,7 +133,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     agreement = newAgreement();
   }
 
-  /** Restores a persisted vote or locked proposal. Records of decided heights are ignored. */
+  /** Restores a stored vote or locked proposal, unless its height is already decided. */
   void restoreVote(Durable record) {
     agreement.restore(record);
   }
@@ -142,7 +144,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   }
 
   /**
-   * After a start, requests the decision of the current height from f+1 peers. This node does not
+   * Starts the log by requesting the current height's decision from f+1 peers. This node does not
    * vote until {@link #enableVotingAbove} is called.
    */
   List<Effect> startWithoutVoting() {
@@ -182,10 +184,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
         .ifPresent(decision -> receive(view.self(), decision));
   }
 
-  /**
-   * Sends a restarted member that member's own latest vote, if known, and this node's latest
-   * decision.
-   */
+  /** Replies to a restarted member with that member's last known vote and the newest decision. */
   List<Effect> onRecall(int from, PeerMessage.Recall question) {
     if (answersLeft[from] > 0) {
       answersLeft[from]--;
@@ -231,7 +230,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     return onReady();
   }
 
-  /** Called when a job may have become ready for a decision. */
+  /** Starts consensus if there is something to decide, for example after a job became ready. */
   List<Effect> onReady() {
     startConsensusIfReady();
     return drain();
@@ -331,10 +330,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     }
   }
 
-  /**
-   * Handles a peer's share (its signature of a report), which implies that the peer has decided
-   * this height.
-   */
+  /** Notes that a peer signed the report of {@code seq}, and so has decided that height. */
   List<Effect> onShareSeen(int from, long seq) {
     if (seq > 0 && seq < Long.MAX_VALUE) {
       sawHeight(from, seq + 1);
@@ -363,8 +359,8 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   }
 
   /**
-   * Helps a lagging peer that still sends commitments for decided jobs by sending it those
-   * decisions. Skips heights that the peer is known to have passed.
+   * Sends a lagging peer the decisions on the jobs for which it still sends verdict commitments.
+   * Skips the heights that the peer is known to have passed.
    */
   List<Effect> onLateJobs(int from, List<Long> jobIds) {
     if (seenHeight[from] >= height()) {
@@ -439,7 +435,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     return turnsMissed[member] > 1 && turnsMissed[member] % FULL_TIME_EVERY != 0;
   }
 
-  /** Records the members that were removed on chain. They count as absent when they should lead. */
+  /** Records the members that were removed on chain, so that they count as absent leaders. */
   void onRemoved(Set<Integer> members) {
     removed = Set.copyOf(members);
   }
@@ -464,16 +460,16 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     return silent || removed.contains(member) || keepsMissingTurns(member);
   }
 
-  /** Ends the batching delay that follows a decision. */
+  /** Ends the pause after a decision, in which new verdicts accumulate for the next batch. */
   List<Effect> onGatheredTimer() {
     batching = false;
     return onReady();
   }
 
   /**
-   * Whether there is enough work to start consensus on a height: a new verdict, or one whose report
-   * has expired. During the batching delay, new verdicts must fill a batch, because every height
-   * has a cost for all members.
+   * Whether there is enough work to start consensus: a new verdict, or a verdict whose report has
+   * expired. In the pause after a decision, only a full batch of new verdicts is enough, because
+   * each consensus run costs all members time.
    */
   private boolean anythingToDecide() {
     int jobsNeeded = batching ? PackedVerdict.COUNT_MAX : 1;

@@ -13,8 +13,8 @@ import network.assay.contracts.protocol.PackedVerdict;
 import network.assay.contracts.protocol.consensus.Outcome;
 
 /**
- * One oracle's state machine for one epoch, combining observations, the log and report signing. The
- * node drives only this class, as the package documentation describes.
+ * One oracle's consensus state machine for one epoch. It exchanges verdicts, agrees on batches of
+ * them, and signs their reports. The node passes its consensus inputs to this class.
  *
  * <p>Not thread-safe: one thread supplies the inputs and executes the effects of each input before
  * the next.
@@ -71,7 +71,7 @@ public final class CommitteeMember {
         new StoreRollbackCheck(view, committee, log.height(), log.ownVotes(), abstainUntil, nonce);
   }
 
-  /** Restores the records and returns the persisted height up to which this node must not vote. */
+  /** Restores the stored records. Returns the height up to which this node must not vote, or 0. */
   private long restore(List<Durable> persisted) {
     long abstainUntil = 0;
     for (Durable record : persisted) {
@@ -111,7 +111,7 @@ public final class CommitteeMember {
     return List.copyOf(out);
   }
 
-  /** Asks the peers for this node's last vote. The node does not vote until enough respond. */
+  /** Asks the peers for this node's last vote, to detect a database that is an old copy. */
   private void requestLastVote(List<Effect> out) {
     out.add(new Effect.Broadcast(rollbackCheck.request()));
     out.add(new Effect.SetTimer(new TimerId.Recall(), timings.resendMs()));
@@ -168,9 +168,9 @@ public final class CommitteeMember {
   }
 
   /**
-   * Submits this node's verdict on a job. The attempt (the number of the committee's try to agree
-   * on the job) must come from {@link #attempt} or {@link Effect.ObserveAgain}.
+   * Submits this node's verdict on a job.
    *
+   * @param attempt the attempt number, from {@link #attempt} or {@link Effect.ObserveAgain}
    * @param salt 32 fresh random bytes
    */
   public List<Effect> observe(
@@ -181,8 +181,8 @@ public final class CommitteeMember {
   }
 
   /**
-   * Handles a message from the authenticated connection of member {@code from}. Votes, proposals
-   * and shares must be signed by {@code from}. Commitments, reveals and decisions may be relayed.
+   * Handles a message from the authenticated connection of member {@code from}. That member must
+   * have signed any vote, proposal or report signature. Other signed messages may be relayed.
    */
   public List<Effect> onMessage(int from, PeerMessage message) {
     if (from < 0 || from >= view.n() || from == view.self()) {
@@ -232,10 +232,10 @@ public final class CommitteeMember {
   }
 
   /**
-   * Sets the keys that the chain has removed, which may belong to any committee. A removed member
-   * counts as one of the f tolerated faults: quorums remain 2f+1 of all n, as on chain. Its
-   * messages are ignored, and no report waits for it. Its earlier signatures remain valid in
-   * certificates, because other members may have decided with them.
+   * Sets the oracle keys that were removed on chain, in this or any other committee. A removed
+   * member's messages are ignored, and no report waits for it. The quorum size does not change, so
+   * the member counts as one of the f tolerated faults. Its earlier signatures remain valid,
+   * because other members may have based decisions on them.
    */
   public List<Effect> onRemoved(Set<Address> keys) {
     removed =
@@ -281,12 +281,11 @@ public final class CommitteeMember {
     return observations.attempt(jobId);
   }
 
-  /** Whether a job has its final verdict. */
   public boolean closed(long jobId) {
     return log.decidedHeights().closed(jobId);
   }
 
-  /** The height that is being decided: one above the last decided. */
+  /** The sequence number of the decision in progress, which follows the last decision's number. */
   public long height() {
     return log.height();
   }
@@ -295,7 +294,7 @@ public final class CommitteeMember {
     return log.round();
   }
 
-  /** Whether the startup check for an outdated database has finished. No vote is signed before. */
+  /** Whether the startup check for an outdated database, which blocks voting, has finished. */
   public boolean recalled() {
     return rollbackCheck.isFinished();
   }

@@ -53,8 +53,8 @@ public record CommitteeView(Committee committee, int self) {
   }
 
   /**
-   * Returns how many members transmit the report of {@code seq} before this node. Turns rotate from
-   * member seq mod n. Silent members go last, so that the others do not wait for them.
+   * Returns how many members get a turn to send report {@code seq} to the chain before this node.
+   * Turns start at member seq mod n. Unresponsive members go last, so that nobody waits for them.
    */
   public int transmissionRank(long seq, IntPredicate silent) {
     boolean last = silent.test(self);

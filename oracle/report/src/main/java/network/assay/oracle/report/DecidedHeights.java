@@ -11,8 +11,8 @@ import network.assay.contracts.protocol.consensus.Outcome;
 import network.assay.oracle.report.PastVerdicts.Last;
 
 /**
- * The decided state of an epoch's log: outcomes that are not on chain yet, and the newest decisions
- * in full. Each job's last verdict is cached and otherwise read from the node's store, because an
+ * Remembers an epoch's consensus decisions: the newest ones, and the outcomes that are not on chain
+ * yet. Each job's last verdict is cached and otherwise read from the node's database, because an
  * epoch may have millions of jobs.
  */
 final class DecidedHeights {
@@ -35,14 +35,14 @@ final class DecidedHeights {
     this.past = past;
   }
 
-  /** The height that is being decided: one above the last decided. */
+  /** The sequence number of the decision in progress, which follows the last decision's number. */
   long height() {
     return height;
   }
 
   /**
-   * Restores a persisted decision. Call in height order for the newest decisions and for older ones
-   * that may not be on chain. Other decisions, and all jobs, remain in the node's store.
+   * Restores a stored decision. Call it in ascending order for the newest decisions and for older
+   * decisions that may not be on chain. The remaining decisions need not be restored.
    */
   void restore(Decision decision) {
     if (decision.seq() < height) {
@@ -83,10 +83,7 @@ final class DecidedHeights {
     }
   }
 
-  /**
-   * Stops tracking an unreported height if all its jobs were decided again at later heights,
-   * because its report is then not needed on chain.
-   */
+  /** Stops waiting for a decision's report if later decisions cover all of its jobs. */
   private void forgetIfSuperseded(long seq) {
     Outcome old = unreported.get(seq);
     if (old != null
@@ -102,7 +99,7 @@ final class DecidedHeights {
     return byJob.computeIfAbsent(jobId, past::of);
   }
 
-  /** Whether a job has its final verdict. */
+  /** Whether the job's last verdict is final, that is, not an interim CHECKPOINT verdict. */
   boolean closed(long jobId) {
     return of(jobId).filter(last -> last.checkpointPaid().isEmpty()).isPresent();
   }

@@ -21,7 +21,7 @@ public sealed interface Effect {
   /** Call {@code onTimer(id)} after {@code delayMs}, replacing an earlier timer of that id. */
   record SetTimer(TimerId id, long delayMs) implements Effect {}
 
-  /** A height is decided. Emitted in height order, after the decision's {@link Persist}. */
+  /** Consensus has reached a decision. Emitted in order, after the decision's {@link Persist}. */
   record Decide(Decision decision) implements Effect {}
 
   /**
@@ -37,7 +37,7 @@ public sealed interface Effect {
    */
   record ObserveAgain(long jobId, long attempt) implements Effect {}
 
-  /** 2f+1 oracles observed this verdict for the job. Consensus has not decided the verdict yet. */
+  /** A quorum of oracles reached this verdict on the job, but consensus has not yet decided it. */
   record Agreed(long jobId, long attempt, PackedVerdict verdict) implements Effect {}
 
   /** A report has a quorum of signatures and may be served to clients. */
@@ -50,8 +50,8 @@ public sealed interface Effect {
   record Equivocated(Evidence evidence) implements Effect {}
 
   /**
-   * This node's store was rolled back to an older copy. The node follows the log but does not vote
-   * at heights up to {@code seqMax}.
+   * This node's database is an old copy. The node learns the decisions but does not vote on those
+   * with sequence numbers up to {@code seqMax}.
    */
   record StoreIsOld(long seqMax) implements Effect {}
 

@@ -24,15 +24,12 @@ import network.assay.contracts.protocol.consensus.ObservationList;
  * oracles cannot agree.
  */
 public final class Observations {
-  /**
-   * Limit on jobs that a node observes at once. At the limit, the node observes no job that it does
-   * not already track.
-   */
+  /** The most jobs that a node observes at once. At the limit, it refuses further jobs. */
   public static final int JOBS_MAX = 20_000;
 
   /**
-   * The most resends of a job that are skipped under load, if this node cannot propose the job.
-   * Delays double, so the job waits 1+2+4 = 7 times the initial delay.
+   * How many resends a busy node may skip for a job that it cannot propose itself. The delay
+   * doubles each time, so the job waits 1+2+4 = 7 times the initial delay.
    */
   private static final int SKIPPED_RESENDS_MAX = 2;
 
@@ -53,7 +50,7 @@ public final class Observations {
   /**
    * Creates an empty set of observations.
    *
-   * @param closed whether a job has its final verdict and needs no more observations
+   * @param closed tests whether a job has its final verdict and needs no more observations
    */
   public Observations(
       CommitteeView view, Signatures signatures, Timings timings, LongPredicate closed) {
@@ -126,7 +123,7 @@ public final class Observations {
     setAttemptTimer(job);
   }
 
-  /** Handles commitments, sent by their signer or relayed. */
+  /** Handles hash commitments to observations, whether sent by their signer or relayed. */
   public List<Effect> onCommitments(int from, PeerMessage.Commitments message) {
     for (Listed<ObservationCommit> commit : admitted(from, message.commits())) {
       JobObservations job = jobs.openFor(from, commit.entry().jobId());
@@ -144,7 +141,7 @@ public final class Observations {
     return drain();
   }
 
-  /** Handles reveals, sent by their signer or relayed. */
+  /** Handles revealed observations, whether sent by their signer or relayed. */
   public List<Effect> onReveals(int from, PeerMessage.Reveals message) {
     for (Listed<Observation> reveal : admitted(from, message.observations())) {
       JobObservations job = jobs.openFor(from, reveal.entry().jobId());
@@ -158,7 +155,7 @@ public final class Observations {
     return drain();
   }
 
-  /** Returns the entries that this epoch's members signed for jobs that are not closed. */
+  /** Returns the entries that a member of this epoch signed for a job without a final verdict. */
   private <E extends ListedEntry> List<Listed<E>> admitted(int from, List<Listed<E>> entries) {
     Set<Signed<ObservationList>> rejectedLists = new HashSet<>();
     List<Listed<E>> admitted = new ArrayList<>(entries.size());
@@ -184,15 +181,14 @@ public final class Observations {
   }
 
   /**
-   * Moves the job to a later attempt if needed. If f+1 members are in later attempts, this node
-   * follows at once, because one of them is honest. A single member may be faulty, so it advances
-   * this node by only one attempt, and only after the timeout. That suffices to converge, because a
-   * member that advances keeps resending. An attempt also ends if it times out after this node's
-   * reveal.
+   * Moves the job to a later attempt (a new try to agree on its verdict) if needed. If f+1 members
+   * are in a later attempt, this node follows at once, because one of them is honest. Otherwise it
+   * advances by one attempt after a timeout, provided that it has revealed its observation or some
+   * member is ahead. One member may be faulty, so it cannot force a larger jump.
    *
-   * <p>A node with a quorum of observations keeps them but still follows f+1 members. A faulty
-   * member of that quorum may have sent those members a different commitment, and without this node
-   * they could never reach 2f+1.
+   * <p>A node that already has a quorum of observations keeps them, but still follows f+1 members.
+   * A faulty member of that quorum may have sent them a different commitment, so they could need
+   * this node to reach 2f+1.
    */
   private void changeAttemptIfNeeded(JobObservations job) {
     long reached = job.reachedBy(view.weakQuorum());
@@ -207,7 +203,7 @@ public final class Observations {
 
   /**
    * Advances a job after a message about the given attempt. Reveals this node's observation if
-   * allowed. Then records a quorum agreement, or starts the next attempt if none is possible.
+   * allowed. Then records that a quorum agrees, or starts the next attempt if no quorum can agree.
    */
   private void advance(JobObservations job, long attempt) {
     if (!job.revealed() && job.round().mayReveal() && job.own().isPresent()) {
@@ -290,9 +286,9 @@ public final class Observations {
   }
 
   /**
-   * Whether to relay other members' observations in this resend. Each member relays once in f+1
-   * resends, so about three relay at a time. If all always relayed, duplicates would overload a
-   * committee that is already behind.
+   * Whether this resend also relays other members' observations. Each member relays in one of every
+   * f+1 resends, so about three members relay at a time. If every member always relayed, the
+   * duplicates would overload a committee that is already behind.
    */
   private boolean shouldRelay(JobObservations job) {
     return Math.floorMod(job.jobId + job.resends + view.self(), view.weakQuorum()) == 0;
@@ -331,16 +327,11 @@ public final class Observations {
     timer(new TimerId.Resend(job.jobId), timings.resend(job.resends + extraDoublings));
   }
 
-  /** Ends the batching delay for commitments. */
   public List<Effect> onCommitmentsTimer() {
     endBatchingDelay(commits, new TimerId.Commitments());
     return drain();
   }
 
-  /**
-   * Ends the batching delay for reveals, or restarts it if none is due and this node observes more
-   * than one batch of jobs.
-   */
   public List<Effect> onRevealsTimer() {
     endBatchingDelay(reveals, new TimerId.Reveals());
     return drain();
@@ -359,7 +350,7 @@ public final class Observations {
     }
   }
 
-  /** Broadcasts the due commitments, and only then counts this node's towards the quorum. */
+  /** Broadcasts the due commitments. This node's own commitments count only once they are sent. */
   private void broadcastCommitments() {
     boolean sent = false;
     while (commits.isDue()) {
@@ -404,10 +395,10 @@ public final class Observations {
   }
 
   /**
-   * Returns the batching delay. It grows if the backlog exceeds one batch of verdicts: jobs wait
-   * anyway, and fewer, longer lists are cheaper. It also grows with the committee: with 31 members,
-   * one broadcast from each is 930 deliveries. Jobs opened only by peers do not count, because a
-   * faulty peer could invent them.
+   * Returns how long to collect entries before the next broadcast. The delay grows with the
+   * backlog, because those jobs wait anyway and larger batches are cheaper. It also grows with the
+   * committee: with 31 members, one broadcast from each makes 930 messages. The backlog excludes
+   * jobs that only peers have mentioned, because a faulty peer could invent them.
    */
   private long gatherMs() {
     int times = Math.clamp(jobs.own() / PackedVerdict.COUNT_MAX, 1, GATHER_TIMES_MAX);
@@ -439,7 +430,10 @@ public final class Observations {
         .map(Optional::get);
   }
 
-  /** Handles a decided verdict. A CHECKPOINT starts a new attempt; any other code drops the job. */
+  /**
+   * Handles a decided verdict. An interim CHECKPOINT verdict starts a new attempt for the job.
+   * After any other verdict, the job is no longer tracked.
+   */
   public void decided(long jobId, VerdictCode code) {
     decisions++;
     if (code == VerdictCode.CHECKPOINT) {

@@ -37,9 +37,9 @@ public sealed interface PeerMessage
   int ENTRIES_MAX = PackedVerdict.COUNT_MAX * 13;
 
   /**
-   * Salted commitments to observations. Any member may relay them.
+   * Salted hashes that commit oracles to their observations. Any member may relay them.
    *
-   * @param commits 1 to {@link #ENTRIES_MAX}
+   * @param commits 1 to {@link #ENTRIES_MAX} entries
    */
   record Commitments(List<Listed<ObservationCommit>> commits) implements PeerMessage {
     public Commitments {
@@ -50,7 +50,7 @@ public sealed interface PeerMessage
   /**
    * Observations revealed after their commitments. Any member may relay them.
    *
-   * @param observations 1 to {@link #ENTRIES_MAX}
+   * @param observations 1 to {@link #ENTRIES_MAX} entries
    */
   record Reveals(List<Listed<Observation>> observations) implements PeerMessage {
     public Reveals {
@@ -61,9 +61,9 @@ public sealed interface PeerMessage
   /**
    * A leader's proposal.
    *
-   * @param observations the signed observations that support the outcome; in total at most the
-   *     committee size times the number of entries
-   * @param justification in a round above 0, 2f+1 ROUND-CHANGEs to that round
+   * @param observations the signed observations that support the outcome. Their number is at most
+   *     the committee size multiplied by the outcome's number of jobs
+   * @param justification after round 0, the 2f+1 ROUND-CHANGE votes that started this round
    */
   record Propose(
       Signed<Proposal> proposal,
@@ -91,8 +91,8 @@ public sealed interface PeerMessage
   record CommitVote(Signed<Commit> commit) implements PeerMessage {}
 
   /**
-   * A ROUND-CHANGE vote to move to a later round. Carries the prepared certificate on which the
-   * signer is locked, if any.
+   * A ROUND-CHANGE vote to move to a later round. If the signer is locked on a proposal, {@code
+   * prepared} holds that proposal with its quorum of PREPARE votes.
    */
   record ChangeRound(Signed<RoundChange> roundChange, Optional<PreparedCertificate> prepared)
       implements PeerMessage {}
@@ -121,7 +121,7 @@ public sealed interface PeerMessage
     }
   }
 
-  /** One oracle's signature of the report for the decided height {@code seq}. */
+  /** One oracle's signature of the report for the decision with sequence number {@code seq}. */
   record ReportShare(long epoch, long seq, Signature signature) implements PeerMessage {}
 
   private static <T> List<T> bounded(String what, int minSize, List<T> list) {

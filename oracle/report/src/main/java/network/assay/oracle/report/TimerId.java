@@ -8,13 +8,13 @@ public sealed interface TimerId {
   /** Fires when a consensus round times out. */
   record Round(long seq, long round) implements TimerId {}
 
-  /** The batching delay for commitments has ended. */
+  /** Fires when the pause between two broadcasts of commitments to observations ends. */
   record Commitments() implements TimerId {}
 
-  /** The batching delay for reveals has ended. */
+  /** Fires when the pause between two broadcasts of revealed observations ends. */
   record Reveals() implements TimerId {}
 
-  /** The batching delay for verdicts after a decision has ended. */
+  /** Fires when the pause after a decision ends, in which new verdicts accumulate. */
   record Gathered() implements TimerId {}
 
   /** Fires when a job's commitments and reveals are due to be resent to peers. */
@@ -23,10 +23,10 @@ public sealed interface TimerId {
   /** Fires when this attempt to agree on the job's observation times out. */
   record Attempt(long jobId, long attempt) implements TimerId {}
 
-  /** Request a decision if this node is still behind its peers. */
+  /** Fires when this node should request a decision, if it is still behind its peers. */
   record CatchUp() implements TimerId {}
 
-  /** Resend the request for this node's last vote. */
+  /** Fires when this node should ask its peers again for its own last vote, after a start. */
   record Recall() implements TimerId {}
 
   /** Fires when this node's signature of a report is due to be resent. */

@@ -15,7 +15,7 @@ import network.assay.oracle.tools.storage.StorageCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The command line of the verification tools. The launcher passes the subcommand first. */
+/** The root command of the verification tools. Its first argument names the subcommand. */
 @Command(
     name = "assay",
     mixinStandardHelpOptions = true,
@@ -34,7 +34,7 @@ public final class OracleToolsCommand {
 
   public static int execute(PrintWriter out, PrintWriter err, String... args) {
     if (args.length > 0 && args[0].equals("verify")) {
-      // Run verify alone, to avoid loading the classes of the other subcommands.
+      // Build only the verify command, to avoid loading the classes of the other subcommands.
       return CommandLines.of(new VerifyCommand())
           .setCommandName("assay verify")
           .setOut(out)
@@ -57,7 +57,8 @@ public final class OracleToolsCommand {
     System.setProperty("slf4j.internal.verbosity", "ERROR");
     // Skip picocli's converters for these types: no option needs them, and they load slowly.
     System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
-    // Only online checks resume searches, because that call also starts the logging library.
+    // Let searches of the chain save their position and show their progress. Offline checks skip
+    // this call, because it also starts the logging library.
     if (Arrays.stream(args).anyMatch(arg -> arg.startsWith("--rpc") || arg.equals("--on-chain"))) {
       CacheFiles.resumeSearches();
     }

@@ -87,7 +87,10 @@ final class VerifyCommand implements Callable<Integer> {
   private static final int BOOK_BYTES_MAX = 4 << 20;
   private static final long ANY_CHAIN = 1;
 
-  /** Exit codes by severity. A rejection must not be masked by an unusable file. */
+  /**
+   * Exit codes from worst to best. With several receipts, the command exits with the worst code, so
+   * that an unusable file (3) does not hide a rejection (1).
+   */
   private static final List<Integer> WORST_FIRST = List.of(1, 3, 2, 0);
 
   /**
@@ -219,7 +222,10 @@ final class VerifyCommand implements Callable<Integer> {
         : unusable("A job's receipt has no prompt. Remove --request.");
   }
 
-  /** Finds the enclave proof: inside an exported receipt, or else in the proxy's folder. */
+  /**
+   * Returns the TEE evidence for a receipt. An exported receipt contains it. Otherwise, if a policy
+   * was given, it is looked up in the folder of the proxy that stored the receipt.
+   */
   private Optional<EnclaveProof> proof(String file, byte[] json, InferenceReceipt receipt)
       throws IOException {
     Optional<EnclaveProof> contained = EnclaveProof.in(JsonMapper.shared().readTree(json));
@@ -362,7 +368,7 @@ final class VerifyCommand implements Callable<Integer> {
 
   private Result unusable(@Nullable String message) {
     if (!json) {
-      // Among several receipts, the reason belongs under its file's heading.
+      // With several receipts, print to stdout so that the error appears under its file's name.
       PrintWriter to = files.size() > 1 ? out() : spec.commandLine().getErr();
       to.println("unusable: " + PrintableText.of(String.valueOf(message), "?"));
     }
@@ -524,7 +530,7 @@ final class VerifyCommand implements Callable<Integer> {
     return with.isEmpty() ? "compared with NOTHING" : "compared with " + String.join(" and ", with);
   }
 
-  /** Strips control characters from untrusted text, and truncates it for the terminal. */
+  /** Replaces unprintable characters in untrusted text, and truncates it for the terminal. */
   private static String printable(String text) {
     String clean = PrintableText.of(text, "?");
     return clean.length() <= 200 ? clean : clean.substring(0, 200) + "…";

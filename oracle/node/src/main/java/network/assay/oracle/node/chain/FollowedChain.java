@@ -106,6 +106,8 @@ public final class FollowedChain implements Chain, ChainHandler {
   }
 
   /**
+   * Creates a chain view in which a report becomes final only after a minimum time.
+   *
    * @param confirmationTime the minimum time that a report's confirmation blocks must span
    */
   public FollowedChain(

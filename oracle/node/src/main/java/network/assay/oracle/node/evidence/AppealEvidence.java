@@ -32,7 +32,8 @@ import network.assay.oracle.verify.work.SignedOpening;
  * device's evidence bundle, then length-prefixed peer messages: the quorum's acknowledgements
  * (certificate), the oracles' sample seeds, and the sampled values with proofs (openings).
  *
- * <p>The sender is untrusted. It can omit parts but cannot forge any, because all are signed.
+ * <p>The sender is untrusted. It can omit parts but cannot forge any: a quorum acknowledged the
+ * bundle, the oracles signed their seeds, and the device signed the openings.
  */
 @SuppressWarnings("ArrayRecordComponent") // The array holds raw bytes, and is not copied.
 public record AppealEvidence(

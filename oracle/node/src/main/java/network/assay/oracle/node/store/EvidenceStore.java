@@ -27,7 +27,6 @@ public final class EvidenceStore {
           "telemetry_nonce",
           "telemetry_conflict");
 
-  /** This node's acknowledgement of a job's bundle. */
   public record StoredAck(long epoch, Bytes32 bundleHash, Signature signature) {}
 
   /** A struct's ABI words and its signature, as sent on the wire. */
@@ -46,7 +45,6 @@ public final class EvidenceStore {
         .optional();
   }
 
-  /** A slice of a bundle, and the bundle's total size in bytes. */
   public record BundlePart(byte[] bytes, int total) {}
 
   /** Reads up to {@code max} bytes of a bundle, starting at offset {@code at}. */
@@ -83,7 +81,10 @@ public final class EvidenceStore {
         .optional();
   }
 
-  /** Stores and returns a sample seed. An existing seed is kept: its hash may be published. */
+  /**
+   * Stores {@code fresh} as the sample seed, unless the bundle already has a seed, whose hash this
+   * node may have published. Returns the stored seed.
+   */
   public static Bytes32 seed(Connection tx, long jobId, Bytes32 bundleHash, Bytes32 fresh) {
     sql(tx, "INSERT INTO draw_seed VALUES(?,?,?) ON CONFLICT DO NOTHING", jobId, bundleHash, fresh)
         .update();
@@ -112,7 +113,9 @@ public final class EvidenceStore {
         .optional();
   }
 
-  /** Stores an oracle's reveal. Returns false if that oracle already has one for the job. */
+  /**
+   * Stores an oracle's revealed seed. Returns false if the job already has one from that oracle.
+   */
   public static boolean putReveal(Connection tx, long jobId, Address oracle, StoredStruct reveal) {
     return sql(
                 tx,
@@ -141,7 +144,7 @@ public final class EvidenceStore {
         .optional();
   }
 
-  /** Stores an opening. Returns false if it was already stored. */
+  /** Stores a device's sampled values and proofs. Returns false if they were already stored. */
   public static boolean putOpening(Connection tx, long jobId, Bytes32 hash, byte[] message) {
     return sql(tx, "INSERT INTO opening VALUES(?,?,?) ON CONFLICT DO NOTHING", jobId, hash, message)
             .update()
@@ -205,7 +208,7 @@ public final class EvidenceStore {
         .optional();
   }
 
-  /** Stores the proof of a telemetry conflict. Returns false if the job already has one. */
+  /** Stores proof of two conflicting telemetry batches. Returns false if the job has such proof. */
   public static boolean putConflict(Connection tx, long jobId, byte[] message) {
     return sql(
                 tx,
@@ -252,10 +255,10 @@ public final class EvidenceStore {
   }
 
   /**
-   * Deletes the evidence of the oldest jobs that were closed in this period. A job's row and its
+   * Deletes the evidence of the oldest jobs that finished in the given period. A job's row and its
    * acknowledgement stay, so the node never signs for that job again.
    *
-   * @return when each of these jobs was closed, oldest first
+   * @return the time at which each of these jobs finished, oldest first
    */
   public static List<Long> forgetClosed(Connection tx, long fromS, long beforeS, int jobsMax) {
     record Closed(long jobId, long atS) {}
@@ -275,7 +278,7 @@ public final class EvidenceStore {
     return jobs.stream().map(Closed::atS).toList();
   }
 
-  /** Prunes the peers' observations of the oldest heights. Returns the number of heights. */
+  /** Deletes the stored peer observations of old decisions. Returns the number of decisions. */
   public static int forgetSeen(Connection tx, long beforeS, int heightsMax) {
     String oldest = "(SELECT epoch, seq FROM seen ORDER BY epoch, seq LIMIT ?)";
     return sql(

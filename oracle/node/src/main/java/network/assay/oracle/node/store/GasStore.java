@@ -33,14 +33,14 @@ public final class GasStore {
    */
   public record Spent(BigInteger todayWei, BigInteger weekWei, long measuredS) {}
 
-  /** Records the balance, and adds any decrease since the last one to today's spending. */
+  /** Records the balance, and adds any decrease from the previous balance to today's spending. */
   public static void note(Connection tx, BigInteger balanceWei, long nowS) {
     Optional<BigInteger> before =
         sql(tx, "SELECT wei FROM gas_balance")
             .query((row, _) -> new BigInteger(row.getString(1)))
             .optional();
     BigInteger spent = before.map(was -> was.subtract(balanceWei)).orElse(BigInteger.ZERO);
-    // A fall to zero is a withdrawal, not gas. Counting it would exhaust today's budget.
+    // A balance of zero means that the funds were withdrawn, so do not count that as gas.
     if (spent.signum() > 0 && balanceWei.signum() > 0) {
       long day = nowS / DAY_S;
       BigInteger all = ofDay(tx, day).add(spent);

@@ -18,15 +18,12 @@ public final class JobNumbers {
       "CREATE TABLE IF NOT EXISTS job_number("
           + "ord INTEGER PRIMARY KEY AUTOINCREMENT, job_id INTEGER NOT NULL UNIQUE) STRICT";
 
-  /** A subquery for the number of the bound job id. It yields NULL if the job has none. */
+  /** A subquery that maps a job id parameter to the job's number, or to NULL if it has none. */
   public static final String OF_ID = "(SELECT ord FROM job_number WHERE job_id=?)";
 
   private JobNumbers() {}
 
-  /**
-   * Returns a subquery for these jobs' numbers, since one statement for many jobs is much faster
-   * than one for each.
-   */
+  /** Returns a subquery for these jobs' numbers, so that one statement can handle many jobs. */
   public static String ofIds(List<Long> jobIds) {
     return "(SELECT ord FROM job_number WHERE job_id IN " + listed(jobIds) + ")";
   }

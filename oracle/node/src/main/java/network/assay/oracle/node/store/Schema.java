@@ -93,22 +93,22 @@ public final class Schema {
             first_signature BLOB NOT NULL, second_words BLOB NOT NULL, second_signature BLOB NOT NULL, seen_at_s INTEGER NOT NULL
           ) STRICT\
           """,
-          // The peers' revealed observations of a height's jobs, for diagnostics only.
+          // The peers' own verdicts on the jobs of each decision, kept only for diagnostics.
           """
           CREATE TABLE seen(
             epoch INTEGER NOT NULL, seq INTEGER NOT NULL, at_s INTEGER NOT NULL, bytes BLOB NOT NULL, PRIMARY KEY(epoch, seq)
           ) STRICT\
           """,
-          // The conflicting observations and their Merkle paths. The signed data holds only a root.
+          // The two conflicting observations, with Merkle paths to the roots that were signed.
           "ALTER TABLE equivocation ADD COLUMN first_shown BLOB NOT NULL DEFAULT x''",
           "ALTER TABLE equivocation ADD COLUMN second_shown BLOB NOT NULL DEFAULT x''",
-          // Lets a decision delete its votes without scanning the epoch's observations.
+          // Speeds up deleting the votes that a decision makes obsolete.
           "CREATE INDEX committee_record_vote ON committee_record(epoch, seq) WHERE kind = 'VOTE'",
           // Whether this node reached its verdict after the committee's decision.
           "ALTER TABLE job ADD COLUMN late INTEGER NOT NULL DEFAULT 0",
-          // Lets a decision delete the observations of its jobs quickly.
+          // Speeds up deleting the observations of decided jobs.
           "CREATE INDEX committee_record_observed ON committee_record(epoch, seq) WHERE kind = 'OBSERVED'",
-          // Finds the unreported heights without reading their large rows.
+          // Finds the decisions without a report on chain, without reading their large rows.
           "CREATE INDEX decision_reported ON decision(reported, epoch, seq)",
           // The arrival time, for pruning the telemetry of jobs that never upload a bundle.
           "ALTER TABLE telemetry ADD COLUMN stored_at_s INTEGER NOT NULL DEFAULT 0",
@@ -117,7 +117,7 @@ public final class Schema {
           "CREATE INDEX telemetry_nonce_stored ON telemetry_nonce(stored_at_s)",
           // Removes duplicates: decisions are stored in their own table.
           "DELETE FROM committee_record WHERE kind = 'DECIDED'",
-          // The height of the job's latest decision. Unlike seq, this column is never cleared.
+          // The sequence number of the job's latest decision. Unlike seq, it is never cleared.
           "ALTER TABLE job ADD COLUMN last_seq INTEGER",
           "UPDATE job SET last_seq = seq",
           // Rebuilds the job table with the job number as its primary key.
@@ -137,9 +137,9 @@ public final class Schema {
           "CREATE INDEX job_open ON job(closed, changed_at_s)",
           // This index only slows writes: the table is small, and is read in order only at startup.
           "DROP INDEX committee_record_epoch",
-          // The seconds that this node has already waited for the device to open this sample.
+          // The seconds that this node has already waited for the device to deliver this sample.
           "ALTER TABLE draw_reveal ADD COLUMN waited_s INTEGER NOT NULL DEFAULT 0",
-          // When this node revealed its own sample, by its own clock.
+          // When this node revealed its own sample seed, in Unix seconds of the local clock.
           "ALTER TABLE draw_reveal ADD COLUMN revealed_at_s INTEGER NOT NULL DEFAULT 0");
 
   private Schema() {}

@@ -60,7 +60,7 @@ public final class SharedStore implements Store {
     }
   }
 
-  /** The number of lease renewals in each takeover period, so that a few may be late. */
+  /** The lease is renewed this many times per {@code takeoverMs}, so a few renewals may be late. */
   private static final int RENEWALS = 5;
 
   private static final int SOCKET_TIMEOUT_S = 60;
@@ -111,7 +111,7 @@ public final class SharedStore implements Store {
 
   private static SharedStore open(Connection connection, long takeoverMs) throws SQLException {
     requireDurableCommits(connection);
-    // Ends a paused node's session, so that its row locks cannot block the takeover.
+    // Make the server end a paused node's session, so that its locks cannot block a takeover.
     sql(connection, "SET idle_in_transaction_session_timeout=" + takeoverMs).update();
     connection.setAutoCommit(false);
     SharedStore store = new SharedStore(connection, takeoverMs);
@@ -175,7 +175,7 @@ public final class SharedStore implements Store {
         sql(tx, "SELECT holder FROM oracle_lease").query(String.class).optional().orElse("nobody"));
   }
 
-  /** Returns the key's highest stored nonce plus one, or -1 if there is none. Needs no lease. */
+  /** Returns the account's next transaction nonce, or -1 if none is stored. Needs no lease. */
   public long nextNonce(Address key) {
     String highest = "SELECT coalesce(max(nonce), -2) FROM tx_intent WHERE sender=?";
     return hasTable("tx_intent")
@@ -207,7 +207,7 @@ public final class SharedStore implements Store {
                 .update());
       }
     } catch (StoreException e) {
-      lost = true; // The next write fails for the same reason.
+      lost = true; // No need to report it: the next write fails for the same reason.
     }
   }
 
@@ -221,7 +221,7 @@ public final class SharedStore implements Store {
         }));
   }
 
-  /** Checks the lease. Read-only transactions skip the row lock, which costs a disk flush. */
+  /** Throws unless this node holds the lease. Only writers lock its row, which costs a flush. */
   private void requireLease(Connection tx) {
     if (checkToken(tx, "")) {
       checkToken(tx, " FOR SHARE");

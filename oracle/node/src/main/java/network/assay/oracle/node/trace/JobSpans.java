@@ -3,7 +3,6 @@ package network.assay.oracle.node.trace;
 /** Receives the time that a job spent in each phase. Implementations must not block. */
 @FunctionalInterface
 public interface JobSpans {
-  /** Discards all spans. */
   JobSpans NONE = (jobId, name, fromMs, toMs, note) -> {};
 
   /** The name of the parent span, which covers the whole job. */

@@ -117,7 +117,10 @@ final class Appraiser {
     return EarJwt.sign(ear, key.secret(), key.curve());
   }
 
-  /** Adds claims that disclose the user's extra roots, and any input that was not read. */
+  /**
+   * Adds notes to the appraisal that disclose any trusted roots that the user added, and any input
+   * that was not read.
+   */
   private static Appraisal withCaveats(
       Appraisal appraisal, int addedRoots, List<String> notRead, boolean all) {
     Claims claims = new Claims().addAll(appraisal.claims());
