@@ -95,7 +95,6 @@ class AgentConfiguration {
     Ports wrap(Ports ports);
   }
 
-  /** Finds this machine's GPUs. */
   interface GpuSource {
     Gpu open();
 

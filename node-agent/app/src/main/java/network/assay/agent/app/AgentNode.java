@@ -50,9 +50,6 @@ public final class AgentNode implements AutoCloseable {
     return start(config, ports, AgentNode::openEngine);
   }
 
-  /**
-   * Starts an agent with a custom factory for inference engines, instead of {@link #openEngine}.
-   */
   public static AgentNode start(
       LoadedAgent config,
       UnaryOperator<Ports> ports,

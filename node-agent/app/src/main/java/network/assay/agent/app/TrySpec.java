@@ -48,7 +48,6 @@ record TrySpec(
     Optional<String> folder) {
   static final long IMAGE_BYTES_MAX = 64L << 30;
 
-  /** An input, with its path in the container and its file on this machine. */
   record In(String path, Path file) {}
 
   static TrySpec load(Path file) {

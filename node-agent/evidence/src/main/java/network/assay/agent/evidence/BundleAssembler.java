@@ -76,7 +76,7 @@ public final class BundleAssembler {
     return bytes;
   }
 
-  /** Attests only if the order asks for it, because a quote identifies the machine. */
+  /** Returns TEE evidence only if the order requires it, because it identifies the machine. */
   private Tee.Attestation attestation(Ticket ticket, WorkCommit commit, List<SignedNonce> nonces)
       throws PortException {
     if (ticket.order().grade() != Grade.ATTESTED.code()) {

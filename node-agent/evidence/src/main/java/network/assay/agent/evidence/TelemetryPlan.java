@@ -7,14 +7,10 @@ import network.assay.contracts.protocol.EvidenceBundle;
  * telemetry fits in the bundle with the largest input and result.
  */
 public record TelemetryPlan(long sampleMs, long batchMs) {
-  /**
-   * The space for samples in a 4 MiB bundle, after a 3 MiB result, a 256 KiB input and the rest.
-   */
+  /** The space for samples in a 4 MiB bundle that also holds a 3 MiB result and a 256 KiB input. */
   static final long SAMPLE_BYTES_MAX = 384L * 1024;
 
-  /**
-   * The planned maximum of batches. It is half the bundle's limit, because restarts add batches.
-   */
+  /** The most batches to plan for: half of the bundle's limit, because restarts add batches. */
   static final int BATCHES_MAX = EvidenceBundle.BATCHES_MAX / 2;
 
   private static final int HOST_BYTES = 37;

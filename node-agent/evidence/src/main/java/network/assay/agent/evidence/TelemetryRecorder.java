@@ -81,7 +81,6 @@ public final class TelemetryRecorder implements AutoCloseable {
     live.accept(batch);
   }
 
-  /** Takes the last sample and signs the last batch. */
   @Override
   public void close() {
     timer.shutdownNow();

@@ -9,7 +9,7 @@ import network.assay.contracts.protocol.TelemetrySample;
 
 /**
  * Finds this machine's GPUs by trying NVML, nvidia-smi, AMD's tools and OpenCL, in that order. The
- * self-reported data serves display and matching. Only a GPU challenge verifies performance.
+ * data is used for display and order matching. Only a GPU challenge verifies performance.
  */
 public final class GpuDiscovery {
   private GpuDiscovery() {}

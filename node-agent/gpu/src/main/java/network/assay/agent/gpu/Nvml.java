@@ -76,7 +76,7 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
     return open(LIBRARY);
   }
 
-  @SuppressWarnings("restricted") // Loading the driver's library is a restricted call.
+  @SuppressWarnings("restricted") // Java marks loading a native library as a restricted call.
   static Gpu open(String library) {
     SymbolLookup lookup;
     try {

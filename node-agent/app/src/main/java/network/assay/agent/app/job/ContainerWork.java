@@ -79,7 +79,6 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
    */
   private volatile @Nullable StoredUnit witnessed;
 
-  /** The GPUs allocated to the job, and the host port for each of its served ports. */
   record Lent(List<GpuPool.Card> cards, SortedMap<Integer, Integer> ports) {}
 
   ContainerWork(Ticket ticket, Ports ports) {
@@ -112,7 +111,6 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     return containers.get().refusal(ticket.spec()).map(why -> "UNSUPPORTED: " + why);
   }
 
-  /** Runs the container, unless its result is already stored. */
   @Override
   public WorkOutcome run(LiveLog log)
       throws WorkRefusedException, PortException, InterruptedException {
@@ -127,14 +125,16 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     FilePackage.Input files = files(here, input());
     Lent lent = new Lent(cards(here), served(here));
     ModelWait.await(here.shared(), lent.cards(), jobId, coordinator);
-    // The allocation is read from the untrusted journal, and only pool GPUs are attested.
+    // An attested job may use only GPUs of the attested pool. Check this, because the allocation
+    // comes from the journal, which the host can edit.
     if (isAttested()
         && here.cards().cards().stream().filter(lent.cards()::contains).count()
             != lent.cards().size()) {
       throw new WorkRefusedException(
           "GPU_NOT_ATTESTED: The job holds a GPU that is not in the pool.");
     }
-    // A consumer could read a replica's answer in its log, and make the replicas disagree.
+    // A replica's log could reveal its result, so send it only if the provider trusts consumers. A
+    // consumer could use that result to make the replicas disagree.
     boolean sendsLog = !isReplicated() || here.payment().trustConsumers();
     try (LogTail _ = sendsLog ? new LogTail(sandbox, run, log, job) : null;
         GpuWatch _ = lent.cards().isEmpty() ? null : new GpuWatch(jobId, this);
@@ -172,8 +172,9 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
   }
 
   /**
-   * Returns whether a GPU fault refunds this job. A job that pays for failed runs is refunded only
-   * for a memory fault, since it could leak results through its log and then provoke other faults.
+   * Returns whether the consumer is refunded for a GPU fault. Metered jobs are not refunded. If the
+   * consumer pays even for failed runs, only a memory fault counts: the container could write its
+   * results to the log and then provoke another kind of fault.
    */
   boolean refundsGpuFault() {
     Availability host = containers.orElseThrow().availability();
@@ -196,8 +197,8 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
   }
 
   /**
-   * Stores the outcome of a run, or throws to fail the job. A job that pays for failed runs stores
-   * a failure as its result, because the consumer has already read the log.
+   * Stores the outcome of a run, or throws to fail the job. If the consumer pays even for failed
+   * runs, a failure is stored as the result, because the consumer has already read the log.
    */
   WorkOutcome finish(Sandbox sandbox, ContainerOutcome outcome, Lent lent, LiveLog log)
       throws WorkRefusedException, IOException {
@@ -207,7 +208,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     try {
       if (!outcome.delivered()) {
         String exit = outcome.exitCode().isPresent() ? " " + outcome.exitCode().getAsInt() : "";
-        // The detail may quote the container's output, and is sent to the coordinator.
+        // The detail may quote the container's output, so hide it from the coordinator if required.
         String detail = ticket.spec().hidesFailures() ? "" : ": " + outcome.detail();
         throw new WorkRefusedException(outcome.reason() + exit + detail);
       }
@@ -237,8 +238,8 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
   }
 
   /**
-   * Allocates the job's GPUs. The call is retried while other jobs use them. If the provider has
-   * withdrawn too many GPUs, the job eventually fails and is refunded.
+   * Allocates the job's GPUs, or throws a retryable error while other jobs use them. If the
+   * provider has withdrawn too many GPUs, the job eventually fails and is refunded.
    */
   private List<GpuPool.Card> cards(Containers here) throws PortException, WorkRefusedException {
     GpuPool offered = here.usableCards();
@@ -251,7 +252,9 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     }
   }
 
-  /** Reads the input. For an attested job, rechecks it in case the journal or settings changed. */
+  /**
+   * Reads the job's input. For an attested job, it also checks that the input is the ordered one.
+   */
   private byte[] input() throws WorkRefusedException {
     byte[] input = journal.artifact(ticket.jobId(), Artifact.INPUT).orElseThrow();
     if (unattested.isPresent()) {
@@ -268,7 +271,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     int failures = sandboxFailures + 1;
     sandboxFailures = failures;
     if (failures >= SANDBOX_TRIES_MAX) {
-      // An engine's error message may also quote the container's output.
+      // Hide the engine's error message if required: it may quote the container's output.
       String last = ticket.spec().hidesFailures() ? "" : "; last error: " + e.getMessage();
       throw new WorkRefusedException("SANDBOX_FAILED: " + failures + " times" + last, e);
     }
@@ -289,7 +292,6 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     return served;
   }
 
-  /** Returns the progress message for a job whose image is ready. */
   private static String ready(Containers here, SortedMap<Integer, Integer> served) {
     if (served.isEmpty()) {
       return "The image is ready.";
@@ -364,7 +366,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
             new RunOptions(job.features(), secrets, setup, volume(), !isRepeated(ticket.spec())));
   }
 
-  /** Returns whether other nodes, which may run an older release, must reproduce the result. */
+  /** Returns whether other providers or oracles must be able to reproduce the job's result. */
   static boolean isRepeated(JobSpec spec) {
     return spec.replicas().isPresent()
         || spec.container().orElseThrow().has(ContainerFeature.REPLAYED);
@@ -411,7 +413,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
   }
 
   private void store(byte[] evidence, byte[] result) {
-    // After a restart, an attested job asks the sandbox again, which may have to rerun it.
+    // An attested job gets here again after a restart, when its result may already be stored.
     if (!isAttested() || journal.unitCount(ticket.jobId()) == 0) {
       journal.putUnit(ticket.jobId(), 0, evidence, result);
     }
@@ -453,7 +455,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
         unit.result());
   }
 
-  /** Returns the container's evidence, or nothing for a replica, which must reveal it later. */
+  /** Returns the container's evidence for the bundle. A replica sends its evidence only later. */
   @Override
   public byte[] section() {
     return isReplicated() ? new byte[0] : unit().rows();

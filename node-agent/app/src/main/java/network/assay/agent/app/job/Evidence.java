@@ -176,7 +176,10 @@ final class Evidence {
     return new SampleOpening(signer.opening(opening), content);
   }
 
-  /** Stores the oracles' acknowledgements once. An appeal needs them and cannot get new ones. */
+  /**
+   * Stores the oracles' acknowledgements, unless they are stored already. An appeal needs them, and
+   * they cannot be requested again by then.
+   */
   synchronized void keepCertificate(Collection<Signed<Ack>> acks) {
     if (journal.artifact(ticket.jobId(), Artifact.CERTIFICATE).isEmpty()) {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -188,7 +191,6 @@ final class Evidence {
     }
   }
 
-  /** Returns the stored acknowledgements of the bundle, or an empty list. */
   List<Signed<Ack>> certificate() {
     byte[] bytes = journal.artifact(ticket.jobId(), Artifact.CERTIFICATE).orElse(new byte[0]);
     int words = Ack.TYPE.wordsLength();
@@ -206,7 +208,6 @@ final class Evidence {
     return journal.artifact(ticket.jobId(), Artifact.BUNDLE);
   }
 
-  /** Whether the consumer's Acceptance is stored. */
   boolean isAccepted() {
     return journal.artifact(ticket.jobId(), Artifact.ACCEPTANCE).isPresent();
   }

@@ -31,7 +31,6 @@ final class GivenFiles {
     return opened(job, open(ticket, keys, input));
   }
 
-  /** Returns the input's plaintext, and decrypts it first if it is sealed. */
   static byte[] open(Ticket ticket, InputKeys keys, byte[] input) {
     ContainerJob job = ticket.spec().container().orElseThrow();
     InputSealing.Purpose purpose =

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * whose inputs can no longer be decrypted are failed and refunded.
  */
 public final class InputKeyRing implements InputKeys {
-  /** A key's lifetime. It is replaced halfway, which leaves consumers an hour to order. */
+  /** A key's lifetime. A new key is published halfway, so a fetched key lasts at least an hour. */
   private static final long LIFE_S = 2 * 3_600;
 
   /** The number of private keys kept. At one new key an hour, they cover more than a week. */
@@ -57,7 +57,7 @@ public final class InputKeyRing implements InputKeys {
     Published known = current;
     long nowNs = clock.monotonicNs();
     if (known == null || known.key().message().validUntil() - nowS() <= LIFE_S / 2) {
-      // Store the key before publishing it, so that a coordinator outage creates no more keys.
+      // Remember the key first, so that a failed publication is retried with the same key.
       known = made(nowNs - REPUBLISH_NS);
       current = known;
     }

@@ -46,7 +46,7 @@ public final class JobBook {
   /** The most jobs accepted before they are on chain. Each costs memory and RPC requests. */
   private static final int PROMISES_MAX = 64;
 
-  /** The extra wait after an order's deadline, because a block may be seen after it is mined. */
+  /** Extra time to wait for a job after its order expires, since blocks can be seen late. */
   private static final long PROMISE_SLACK_S = 60;
 
   private static final long SLOW_BLOCK_MS = 4_000;
@@ -64,7 +64,7 @@ public final class JobBook {
   private final Map<Long, JobDriver> drivers = new ConcurrentHashMap<>();
   private final Map<Long, Moment> lastLooks = new ConcurrentHashMap<>();
 
-  /** The jobs that were accepted before they were on chain, and may be opened at any moment. */
+  /** The jobs that this device has accepted in advance, and that are not on chain yet. */
   private final Map<Long, Promise> promises = new ConcurrentHashMap<>();
 
   /**
@@ -91,8 +91,8 @@ public final class JobBook {
     this.signer = signer;
     this.machine = new JobMachine(self, policy);
     this.worker = new Worker(ports, signer, telemetry, bootId, concurrentMax);
-    // The contract limits running jobs, but reported jobs stay here until their pay is released.
-    // This limit only guards against a flood.
+    // This limit only guards against a flood of jobs. It is far above concurrentMax, because
+    // finished jobs stay in memory until their pay is released.
     this.jobsMax = 1_000 + concurrentMax;
     this.executor = executor;
     this.unpaid = new UnpaidOrders(ports.chain(), self.device());
@@ -171,7 +171,7 @@ public final class JobBook {
         : refusal.toString();
   }
 
-  /** Returns why to ignore the job. A job that this device has accepted is never ignored. */
+  /** Returns the reason to ignore the job, or empty to run it. An accepted job is always run. */
   private Optional<String> reasonToLeave(Ticket ticket, ChainFacts facts) throws PortException {
     if (facts.state() == JobState.RUNNING && facts.bound()) {
       return Optional.empty();
@@ -191,8 +191,8 @@ public final class JobBook {
   }
 
   /**
-   * Accepts a suitable order that is not on chain yet. The Accept binds the device only once the
-   * contract opens the job, under the terms of the device's own offer.
+   * Accepts a suitable order that is not on chain yet. The device is committed only once the
+   * contract creates the job, and only to the terms of its own offer.
    *
    * @return why the order was declined; empty if the Accept was sent
    */
@@ -247,11 +247,11 @@ public final class JobBook {
     Ticket ticket = ticket(promise.assignment());
     try {
       ChainFacts facts = ports.chain().facts(ticket);
-      // A job that was opened and expired while the agent was offline still locks its stake.
+      // Also track a job that expired while the agent was offline, since it still locks stake.
       if (facts.bound() && (facts.state() == JobState.RUNNING || facts.liableUntilS() > 0)) {
         begin(promise, ticket);
       } else if (facts.state() != JobState.NONE || isPast(promise)) {
-        // The order expired, or its job was opened without our Accept and is assigned normally.
+        // The order expired, or the job was created without this Accept and is assigned normally.
         forget(promise);
       }
     } catch (PortException e) {
@@ -287,7 +287,7 @@ public final class JobBook {
     }
   }
 
-  /** Reads each job's state from the chain and passes it on. Call this about once per block. */
+  /** Polls the jobs' states on chain and updates the jobs. Call this about once per block. */
   public void look() {
     boolean arePromisesDue = arePromisesDue();
     promises.values().stream().filter(each -> arePromisesDue || isPast(each)).forEach(this::look);
@@ -369,7 +369,6 @@ public final class JobBook {
         .filter(job -> !Vacancy.hasVacated(ports.journal(), job.jobId(), job.phase()));
   }
 
-  /** Returns the unfinished jobs, for {@code status}. */
   public List<JobLine> lines() {
     return drivers.values().stream()
         .map(driver ->
@@ -390,7 +389,6 @@ public final class JobBook {
         .toList();
   }
 
-  /** One job's line in the status output. */
   public record JobLine(String jobId, String phase, String note, String trouble) {
 
     /** Whether the job only waits for a challenge or liability window to end. */

@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives one job. It feeds events to the state machine, persists a new phase before acting on it,
- * and runs the requested effects: one at a time per key, retried with backoff.
+ * Drives one job. It feeds events to the state machine, persists each new phase, and then runs the
+ * actions (effects) that the machine requests. An effect never runs twice at once, and is retried
+ * with backoff.
  */
 final class JobDriver {
   private static final Logger LOG = LoggerFactory.getLogger(JobDriver.class);
@@ -151,7 +152,7 @@ final class JobDriver {
   private synchronized void finished(Effect effect, Optional<Event> event) {
     running.remove(effect.key());
     pauses.remove(effect.key());
-    // Polls succeed all the time, and must not hide why something else is failing.
+    // A successful poll clears only its own error, so that it does not hide another effect's error.
     boolean isPoll =
         effect instanceof Effect.AskUnopened
             || effect instanceof Effect.CheckStop

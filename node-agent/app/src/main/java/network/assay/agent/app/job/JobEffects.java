@@ -62,7 +62,6 @@ final class JobEffects {
             ticket, work, ports.journal(), signer, new BundleAssembler(signer, ports.tee()));
   }
 
-  /** Executes one effect, and returns the resulting event if there is one. */
   Optional<Event> run(Effect effect, AgentJob job) throws PortException, InterruptedException {
     if (Vacancy.hasVacated(job.jobId(), job.phase())) {
       executor.execute(vacancy::report);
@@ -89,7 +88,7 @@ final class JobEffects {
       case Effect.EndRun _ -> {
         work.end();
         if (ticket.spec().has(ContainerFeature.RENTAL)) {
-          // Redeem now, because saving the rental's volume may take until after the job closes.
+          // Redeem the last voucher now: the job may close on chain before the volume is saved.
           vouchers.redeem(0);
         }
         yield Optional.empty();
@@ -265,13 +264,13 @@ final class JobEffects {
     if (!rental.hasEnded() && rental.awaitRoom()) {
       WorkOutcome _ = worker.work(ticket, work, batch -> sendLive(job, batch));
     }
-    // Save the volume outside the worker's job limit, so that the next job can start.
+    // Saving the volume does not count against the job limit, so the next job can start.
     job.chain().ifPresent(facts -> vouchers.collectLast(facts.provider()));
     executor.execute(this::stopWhileSaving);
     return rental.save(vouchers.paidTime());
   }
 
-  /** Stops a rental's job on chain while its volume is saved. On failure it is stopped later. */
+  /** Stops a rental on chain while its volume is being saved. An error is only logged. */
   private void stopWhileSaving() {
     try {
       ports.chain().stopIfOpenFor(ticket, LastSnapshot.ATTEMPT_MAX.toSeconds());
@@ -360,7 +359,7 @@ final class JobEffects {
   }
 
   private void deliver(AgentJob job) throws PortException {
-    // Withhold an unpaid result, or a consumer could get nondeterministic work for free.
+    // For work that is delivered only once paid, withhold the result unless the verdict pays.
     if (ticket.spec().isDeliveredOncePaid() && !ports.chain().isPaid(ticket)) {
       return;
     }

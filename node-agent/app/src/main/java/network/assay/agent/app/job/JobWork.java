@@ -82,10 +82,10 @@ interface JobWork {
     return false;
   }
 
-  /** Ends the work because its paid time is over. {@link #run} completes with what is done. */
+  /** Stops the work when its paid time is over. {@link #run} then returns the partial result. */
   default void end() throws PortException {}
 
-  /** Opens one entry of a committed matrix product, in answer to a demand on chain. */
+  /** Returns one entry of the matrix product with its proofs, to answer an on-chain demand. */
   default EntryOpening entry(int round, int i, int j) throws PortException {
     throw new PortException("only matrix work has entries that can be demanded");
   }
@@ -93,7 +93,6 @@ interface JobWork {
   /** Uploads the large output files. Call it before delivering the result that refers to them. */
   default void deliver() throws PortException {}
 
-  /** Stops any part of the work that is still running. */
   default void stop() throws PortException {}
 
   /** Removes the work's data outside the journal. */

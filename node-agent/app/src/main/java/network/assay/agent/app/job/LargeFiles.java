@@ -47,8 +47,9 @@ final class LargeFiles {
   }
 
   /**
-   * Picks an encryption key for each output that is too large for the result, and computes the
-   * ciphertext's content root. The ciphertext is not stored, as the file and key reproduce it.
+   * Returns a reference to each output file that is too large to embed in the result. A reference
+   * has a new encryption key and the ciphertext's content root. The ciphertext is not stored, since
+   * the file and the key reproduce it.
    */
   SortedMap<String, StoredFile> references(ContainerEvidence evidence, Sandbox sandbox, RunId run)
       throws IOException {

@@ -32,7 +32,7 @@ final class LiveLog implements AutoCloseable {
   private static final int ATTEMPTS_AFTER_END = 300;
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
 
-  /** How long closing waits for a rotating log, which can have thousands of unsent lines. */
+  /** How long {@code close} waits for a rotating log, which can have thousands of unsent lines. */
   private static final Duration BACKLOG_TIMEOUT = Duration.ofSeconds(6);
 
   private static final String TOO_FAST =
@@ -88,7 +88,7 @@ final class LiveLog implements AutoCloseable {
     }
   }
 
-  /** Drops the oldest unsent lines, and puts a notice in the place of the last of them. */
+  /** Shrinks the queue to {@code count} lines, replacing the oldest ones with a single notice. */
   private void keepNewest(int count) {
     synchronized (waiting) {
       LogLine dropped = null;
@@ -109,7 +109,7 @@ final class LiveLog implements AutoCloseable {
         .orElse(line);
   }
 
-  /** Adds a line that follows all of the job's own lines. */
+  /** Adds a line that is sent at the end of the log, after the job's own output. */
   void endWith(String text) {
     lastLines.add(text);
   }

@@ -69,7 +69,7 @@ final class LogTail implements AutoCloseable {
       try {
         Thread.sleep(LOOK_MS);
       } catch (InterruptedException e) {
-        // The tail was closed. Read the log one last time.
+        // An interrupt means that close() was called. Read the log one last time.
         over = true;
       }
     }
@@ -79,7 +79,6 @@ final class LogTail implements AutoCloseable {
     }
   }
 
-  /** Reads the bytes that were added since the last poll. */
   private void look() {
     try {
       if (rotates) {
@@ -88,7 +87,7 @@ final class LogTail implements AutoCloseable {
         readWhole();
       }
     } catch (IOException e) {
-      // The log is missing or truncated. The evidence still has the stored log's hash.
+      // The log is missing or truncated. This affects only the live log, not the evidence.
       LOG.debug("log of {}: {}", run, e.getMessage());
     }
   }
@@ -104,7 +103,7 @@ final class LogTail implements AutoCloseable {
     }
   }
 
-  /** Reads a bounded amount per poll while the job runs, so that a flood costs little CPU. */
+  /** Reads new log bytes. While the job runs, each poll's amount is limited, to save CPU time. */
   private void readRotating() throws IOException {
     for (int parts = 0; parts < PARTS_PER_LOOK || over; parts++) {
       Sandbox.LogPart part = sandbox.log(run, read);

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a signed offer published at the coordinator. Per-job and per-second offers each have their
- * own publisher. A round is one call of {@link #renew}.
+ * own publisher.
  */
 public final class OfferPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(OfferPublisher.class);
@@ -138,7 +138,10 @@ public final class OfferPublisher {
     return this;
   }
 
-  /** Lists these capabilities while the oracles accept the TEE. Call it before {@link #renew}. */
+  /**
+   * Sets the capabilities for attested containers, which the offer lists only while the oracles
+   * accept the TEE. Call it before {@link #renew}.
+   */
   public OfferPublisher withAttestedContainers(Supplier<List<Bytes32>> capabilities) {
     attestedContainers = capabilities;
     return this;
@@ -246,8 +249,9 @@ public final class OfferPublisher {
   }
 
   /**
-   * Builds an offer. Its nonce is the wall clock, which grows even if the journal is lost. The
-   * market sums a device's volume over all offers, so the limit is added to the current volume.
+   * Builds an offer. Its nonce is the wall-clock time, which increases even if the journal is lost.
+   * The market limits the total price of all jobs that a device has ever had, so the offer's limit
+   * is that total plus the configured amount.
    */
   private Offer offer(long chainTimeS, int concurrentMax, BigInteger asked) throws PortException {
     return new Offer(
@@ -265,9 +269,7 @@ public final class OfferPublisher {
         chainTimeS + terms.ttlS());
   }
 
-  /**
-   * Returns the shortest duration to offer. It excludes orders too short for this chain's blocks.
-   */
+  /** Returns the shortest job duration to offer, raised if the chain's slow blocks require it. */
   private long durationMinS() {
     long safeS = terms.unit() == Offer.FIXED ? Policy.runWindowMinS(chain.pace()) : 0;
     return Math.clamp(safeS, terms.durationMinS(), terms.durationMaxS());

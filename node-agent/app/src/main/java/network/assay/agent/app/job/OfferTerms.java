@@ -11,8 +11,8 @@ import network.assay.contracts.protocol.Offer;
  *
  * @param price the price of a job or a second, depending on the unit, in base units
  * @param volumeMax the total price of the jobs that may be matched before the offer is renewed
- * @param regions bit set
- * @param grades bit set, bit {@code 1 << grade}
+ * @param regions the offered regions, as a bit set
+ * @param grades the offered verification grades, with bit {@code 1 << grade} for each
  * @param ttlS the offer's lifetime in chain seconds; it is renewed halfway
  * @param unit {@link Offer#FIXED} or {@link Offer#RATE}
  * @param pricePerSecond the price of a metered container; empty if none are sold
@@ -32,7 +32,7 @@ public record OfferTerms(
     Optional<BigInteger> pricePerSecond,
     Optional<BigInteger> pricePerRequest) {
 
-  /** Returns the terms of the second offer, for metered containers, if they are sold. */
+  /** Returns the terms of the per-second offer for containers, or empty if there is none. */
   public Optional<OfferTerms> bySecond() {
     return pricePerSecond.map(each ->
         new OfferTerms(

@@ -64,7 +64,6 @@ public final class ResourceAllocator {
         .toList();
   }
 
-  /** Returns the GPUs allocated to this job, which are none before it starts. */
   List<Card> cardsOf(long jobId) {
     return journal.artifact(jobId, Artifact.CARDS).stream()
         .flatMap(bytes -> lines(bytes).stream())
@@ -72,14 +71,13 @@ public final class ResourceAllocator {
         .toList();
   }
 
-  /** The UUIDs of the GPUs that jobs have now. */
+  /** Returns the UUIDs of the GPUs that are allocated to jobs. */
   public Set<String> lentCards() {
     return taken(Artifact.CARDS).stream()
         .map(line -> card(line).uuid())
         .collect(Collectors.toSet());
   }
 
-  /** Whether a rental has this GPU now. */
   public boolean isRented(String uuid) {
     return taken(
             Artifact.CARDS,

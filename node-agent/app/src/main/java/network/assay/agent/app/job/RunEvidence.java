@@ -22,8 +22,8 @@ final class RunEvidence {
   private RunEvidence() {}
 
   /**
-   * Builds the evidence. Each call picks a new salt for a replica, so store the result and reuse
-   * it.
+   * Builds the evidence. For a replicated job, each call picks a new random salt, so the caller
+   * must store the result and reuse it.
    *
    * @param cards the job's GPUs; if a cluster assigned others, the evidence names those
    */
@@ -56,7 +56,8 @@ final class RunEvidence {
       return outcome.succeeded() ? 0 : ContainerEvidence.ENDED;
     }
     int own = outcome.exitCode().orElse(0);
-    // For a job paid by vouchers, the code ENDED would mean that the paid time ran out.
+    // If a job is paid by vouchers, the exit code ENDED is reserved for "the paid time ran out". A
+    // container that returns this code itself is reported as RULE_BROKEN.
     boolean ambiguous = own == ContainerEvidence.ENDED && job.has(ContainerFeature.VOUCHERS);
     return own > 0 && !ambiguous ? own : RULE_BROKEN;
   }

@@ -29,10 +29,9 @@ final class Worker {
   private final Semaphore slots;
 
   /**
-   * Creates a worker.
+   * Creates a worker that runs at most {@code concurrentMax} jobs at a time.
    *
    * @param bootId a random id that is new at every start of this process
-   * @param concurrentMax the most jobs that run at a time; further jobs wait
    */
   Worker(
       Ports ports,

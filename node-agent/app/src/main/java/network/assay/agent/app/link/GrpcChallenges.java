@@ -34,7 +34,7 @@ public final class GrpcChallenges {
   private static final int AWAIT_S = 30;
   private static final int CALL_S = 20;
 
-  /** The timeout for uploading sampled values. The oracle may check other devices first. */
+  /** The timeout for uploading sampled values. It is long, since the oracle may be busy. */
   private static final int OPENING_S = 600;
 
   private static final int CHUNK_WAIT_S = 60;
@@ -125,7 +125,6 @@ public final class GrpcChallenges {
     return upload;
   }
 
-  /** A streaming upload of an opening to one oracle. */
   public final class Upload {
     private final Address oracle;
     private final BlockingClientCall<ChallengeChunk, SignedStruct> call;
@@ -139,7 +138,7 @@ public final class GrpcChallenges {
       write(ChallengeChunk.newBuilder().setData(ByteString.copyFrom(data)).build());
     }
 
-    /** Writes a chunk. If the oracle has already responded, {@link #result} reports it. */
+    /** Writes a chunk. If the oracle has responded early, {@link #result} returns that response. */
     private void write(ChallengeChunk chunk) throws PortException {
       try {
         boolean _ = call.write(chunk, CHUNK_WAIT_S, TimeUnit.SECONDS);

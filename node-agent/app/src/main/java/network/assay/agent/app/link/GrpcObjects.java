@@ -30,7 +30,7 @@ final class GrpcObjects {
   /** The timeout of one call. A later call resumes the transfer. */
   private static final int CALL_S = 120;
 
-  /** The most consecutive attempts without progress. */
+  /** A transfer fails after this many consecutive attempts without progress. */
   private static final int TRIES_MAX = 5;
 
   private static final long PAUSE_MS = 500;

@@ -31,7 +31,7 @@ import network.assay.contracts.wire.SignedStruct;
 import network.assay.contracts.wire.TelemetryBatchMessage;
 import network.assay.contracts.wire.TelemetryNonceRequest;
 
-/** The gRPC client for the oracles. It authenticates each by its TLS key's hash on chain. */
+/** The gRPC client for the oracles. It checks each oracle's TLS key against a hash on chain. */
 public final class GrpcOracles implements Oracles, AutoCloseable {
   /** The size of an upload chunk, below the protocol's message limit of 256 KiB. */
   private static final int CHUNK_BYTES = 192 * 1024;
@@ -159,7 +159,7 @@ public final class GrpcOracles implements Oracles, AutoCloseable {
       if (at == 0) {
         chunk.setJobId(jobId).setTotalBytes(bundle.length);
       }
-      // False means that the oracle has already responded. The caller reads that response.
+      // write returns false if the oracle has already responded. The caller reads the response.
       if (!call.write(chunk.build())) {
         return;
       }
@@ -215,7 +215,7 @@ public final class GrpcOracles implements Oracles, AutoCloseable {
       return reveals;
     } catch (StatusException e) {
       if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-        return List.of(); // Older oracles lack this call, and need only their own sample.
+        return List.of(); // An older oracle lacks this call, and requests no extra samples.
       }
       throw Wire.failed(name(oracle), e);
     }

@@ -40,7 +40,6 @@ final class SessionBook {
   private final LongSupplier nowS;
   private final Map<Long, Session> sessions = new LinkedHashMap<>();
 
-  /** Reads a metered job's state from the chain. */
   interface Market {
     RateFacts job(long jobId);
   }
@@ -49,7 +48,7 @@ final class SessionBook {
     final Address consumer;
     final BigInteger price;
     final Bytes32 specHash;
-    BigInteger funded = BigInteger.ZERO; // 0 until the chain has been read
+    BigInteger funded = BigInteger.ZERO; // The escrow; 0 until the chain has been read.
     long runUntil;
     long served;
     volatile BigInteger owed = BigInteger.ZERO;
@@ -90,7 +89,10 @@ final class SessionBook {
     return Sessions.domain(signer.markets());
   }
 
-  /** Registers a session and signs its Accept. Throws if the offer or the model is not ours. */
+  /**
+   * Registers a session and returns the signature of its Accept. Throws if the order names a
+   * different offer, or a model that this device does not serve.
+   */
   Signature open(Order order, Signed<Offer> offer) {
     Bytes32 offerHash = offer.message().digest(domain());
     require("ORDER_FOR_OTHER_OFFER", order.offerHash().equals(offerHash), order.offerHash());
@@ -109,7 +111,7 @@ final class SessionBook {
     return signer.accept(new Accept(jobId, orderHash, offerHash, Bytes32.ZERO)).signature();
   }
 
-  /** Picks the oldest session to evict. It prefers unpaid sessions, which cost nothing to open. */
+  /** Picks the session to evict: the oldest unpaid one, or else the oldest of all. */
   private long toEvict() {
     for (Map.Entry<Long, Session> entry : sessions.entrySet()) {
       if (entry.getValue().owed.signum() == 0) {
@@ -170,7 +172,7 @@ final class SessionBook {
     return all;
   }
 
-  /** Updates a session from the chain, where its consumer may have stopped it. */
+  /** Updates a session with its state on chain, for example after the consumer stopped it. */
   void learn(long jobId, RateFacts job) {
     synchronized (sessions) {
       Session session = sessions.get(jobId);

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class SessionClaims {
   private static final Logger LOG = LoggerFactory.getLogger(SessionClaims.class);
 
-  /** The agent waits for half of the claim period, so that the coordinator can redeem first. */
+  /** The agent redeems a voucher itself only after half of the time allowed for that has passed. */
   private static final int CLAIM_PERIOD_DIVISOR = 2;
 
   private final SessionBook book;

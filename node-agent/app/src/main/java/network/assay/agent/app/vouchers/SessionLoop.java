@@ -96,7 +96,6 @@ public final class SessionLoop implements AutoCloseable {
     this.claims = claims;
   }
 
-  /** Starts a loop that serves sessions until it is closed. */
   public static SessionLoop start(
       ManagedChannel channel,
       OfferTerms terms,
@@ -145,7 +144,7 @@ public final class SessionLoop implements AutoCloseable {
     }
   }
 
-  /** Redeems overdue vouchers. It runs before connecting, so it works without the coordinator. */
+  /** Redeems overdue vouchers. This works even while the coordinator is unreachable. */
   private void claimVouchers() throws InterruptedException {
     try {
       claims.step(chain.chainTimeS());

@@ -16,7 +16,7 @@ import network.assay.oracle.verify.attest.Evidence;
 import network.assay.oracle.verify.attest.job.ContainerBinding;
 import network.assay.oracle.verify.attest.job.EvidencePackage;
 
-/** A TEE that packs its evidence with the collateral, so that oracles need to fetch nothing. */
+/** A TEE whose evidence includes the vendor's collateral, so oracles need not download any. */
 public final class AttestingTee implements Tee {
   private final ReportSource source;
   private final CollateralSource collateral;
@@ -24,7 +24,6 @@ public final class AttestingTee implements Tee {
   private final List<Companion> companions;
   private final boolean forContainers;
 
-  /** Supplies the collateral for evidence that was created at a given time. */
   @FunctionalInterface
   public interface CollateralSource {
     /**
@@ -35,7 +34,9 @@ public final class AttestingTee implements Tee {
     List<Collateral.Item> at(Instant at) throws PortException;
   }
 
-  /** Creates a TEE whose evidence is the host's quote, followed by the companions' evidence. */
+  /**
+   * Creates a TEE. Its evidence is the host's quote, then that of {@code companions}, such as GPUs.
+   */
   public AttestingTee(
       ReportSource source, CollateralSource collateral, Clock clock, List<Companion> companions) {
     this(source, collateral, clock, companions, false);
@@ -54,7 +55,7 @@ public final class AttestingTee implements Tee {
     this.companions = List.copyOf(companions);
   }
 
-  /** Returns a view of this TEE whose quotes follow {@link ContainerBinding}. */
+  /** Returns a TEE for containers, whose report data is built by {@link ContainerBinding}. */
   public Tee forContainers() {
     return new AttestingTee(source, collateral, clock, companions, true);
   }
@@ -90,7 +91,7 @@ public final class AttestingTee implements Tee {
   @Override
   public Attestation attest(Bytes32 reportData, long notBeforeS) throws PortException {
     List<Evidence> evidence = forContainers ? quoteRun(reportData) : quote(reportData, companions);
-    // Read the clock after the report, so that the hardware's timestamp is not later than ours.
+    // Read the clock after the quote, so that this time is not before the quote's own timestamp.
     long madeAtS = Math.max(notBeforeS, clock.wallMs() / 1_000);
     return pack(madeAtS, evidence, collateral.at(Instant.ofEpochSecond(madeAtS)));
   }

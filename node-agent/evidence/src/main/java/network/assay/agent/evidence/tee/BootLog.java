@@ -23,7 +23,10 @@ public final class BootLog implements Companion {
   /** The TPM's log in securityfs. */
   public static final Path TPM = Path.of("/sys/kernel/security/tpm0/binary_bios_measurements");
 
-  /** Half of a bundle's attestation limit. A log with UEFI's revocation list is about 100 kB. */
+  /**
+   * The log's size limit: half the space for TEE evidence in a bundle. A log with UEFI's revocation
+   * list is about 100 kB.
+   */
   public static final int LOG_BYTES_MAX = 128 * 1024;
 
   /** The size limit of the log file with its padding. The file usually has 64 KiB to 1 MiB. */
@@ -63,7 +66,7 @@ public final class BootLog implements Companion {
     return log;
   }
 
-  /** Parses the whole log and strips its padding. Oracles would reject a malformed log anyway. */
+  /** Parses the log to find its end, and strips the padding. Throws if the log is malformed. */
   private byte[] log(byte[] area) throws PortException {
     try {
       return Arrays.copyOf(area, EventLog.read(area).usedBytes());

@@ -26,7 +26,6 @@ public interface Companion {
     return new Gpus(cards);
   }
 
-  /** Supplies an attestation report of each GPU. */
   record Gpus(DeviceReports cards) implements Companion {
     @Override
     public List<Evidence> beside(Bytes32 binding) throws PortException {

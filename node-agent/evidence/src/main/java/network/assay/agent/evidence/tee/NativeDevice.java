@@ -13,7 +13,7 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 
 /** A device file accessed with libc's open, ioctl and close, through the foreign function API. */
-@SuppressWarnings("restricted") // Native calls are restricted methods.
+@SuppressWarnings("restricted") // Java marks the foreign function API's native calls as restricted.
 final class NativeDevice implements AutoCloseable {
   private static final int O_RDWR = 2;
   private static final int O_CLOEXEC = 0x80000;

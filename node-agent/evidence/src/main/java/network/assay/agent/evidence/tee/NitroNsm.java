@@ -28,7 +28,6 @@ public final class NitroNsm implements ReportSource {
 
   private static final int ANSWER_BYTES_MAX = 0x3000;
 
-  /** Sends a request to the security module and returns its response. */
   @FunctionalInterface
   interface Module {
     byte[] ask(byte[] request) throws IOException;

@@ -49,7 +49,7 @@ final class TpmCommands {
   static int pcrs(byte[] answer, int asked, Map<Integer, byte[]> into) throws PortException {
     try {
       ByteBuffer in = parameters(answer, "registers");
-      var _ = in.getInt(); // pcrUpdateCounter
+      var _ = in.getInt(); // Skip the field pcrUpdateCounter.
       int selections = in.getInt();
       int bank = Short.toUnsignedInt(in.getShort());
       int bytes = in.get();

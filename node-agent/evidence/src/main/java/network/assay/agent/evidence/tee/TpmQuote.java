@@ -26,7 +26,6 @@ public final class TpmQuote {
   private static final int NULL = 0x0010;
   private static final int ANSWER_BYTES_MAX = 4096;
 
-  /** Sends a command to the TPM and returns its response. */
   @FunctionalInterface
   interface Chip {
     byte[] ask(byte[] command) throws IOException;

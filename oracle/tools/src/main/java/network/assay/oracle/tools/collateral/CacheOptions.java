@@ -38,7 +38,6 @@ final class CacheOptions {
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
-  /** Runs an action on the open cache and returns the exit code. */
   int withCache(ToIntFunction<CollateralCache> action) {
     try (CollateralCache opened =
         CollateralCache.open(folder(), CollateralCache.Limits.defaults())) {

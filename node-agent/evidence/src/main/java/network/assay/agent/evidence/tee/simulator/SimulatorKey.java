@@ -90,7 +90,6 @@ final class SimulatorKey {
     System.arraycopy(bytes, from, out, at + 32 - length, length);
   }
 
-  /** Returns a Bouncy Castle signer for certificates and revocation lists. */
   ContentSigner contentSigner() {
     java.io.ByteArrayOutputStream written = new java.io.ByteArrayOutputStream();
     return new ContentSigner() {

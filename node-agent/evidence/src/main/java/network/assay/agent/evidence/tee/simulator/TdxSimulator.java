@@ -52,7 +52,6 @@ public final class TdxSimulator {
     this.certificates = new SimulatorCertificates(secret, pck, tcb);
   }
 
-  /** Returns the root certificate in DER. */
   public byte[] root() {
     return certificates.root();
   }
@@ -210,7 +209,7 @@ public final class TdxSimulator {
         + "},\"tcbDate\":\"2025-01-01T00:00:00Z\",\"tcbStatus\":\"UpToDate\"}]}";
   }
 
-  /** Builds {@code [{"svn":0}, …]}: sixteen entries, each ten characters with its comma. */
+  /** Builds the JSON array of the sixteen TCB components, each with this security version. */
   private static String components(int svn) {
     return "[" + String.join(",", Collections.nCopies(16, "{\"svn\":" + svn + "}")) + "]";
   }
