@@ -63,7 +63,7 @@ public sealed interface PeerMessage
    *
    * @param observations the signed observations that support the outcome. Their number is at most
    *     the committee size multiplied by the outcome's number of jobs
-   * @param justification after round 0, the 2f+1 ROUND-CHANGE votes that started this round
+   * @param justification after round 0, the 2f+1 ROUND-CHANGE votes that started the round
    */
   record Propose(
       Signed<Proposal> proposal,
