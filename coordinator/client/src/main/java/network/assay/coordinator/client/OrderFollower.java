@@ -36,10 +36,7 @@ public final class OrderFollower {
     return read(api.get("/v1/jobs/" + id));
   }
 
-  /**
-   * Whether the job is paid only if the consumer accepts its result, and the consumer has already
-   * stopped it with a wallet transaction.
-   */
+  /** Whether the job is paid only on acceptance, and its consumer has asked to end its billing. */
   private static boolean refusesAcceptance(JsonNode job) {
     String text = job.path("spec").asString("");
     if (!job.path("endedByWallet").asBoolean(false) || text.isEmpty()) {

@@ -177,10 +177,7 @@ public final class OrderAndWait {
     }
   }
 
-  /**
-   * Whether a container failed while it had no network access, although its grade (ACCEPTED) would
-   * have allowed access.
-   */
+  /** Whether a failed container had no network access, although its grade ACCEPTED allows it. */
   private static boolean failedOffline(
       JobRequest request, JobStatus status, Map<String, Object> summary) {
     boolean isOffline =
