@@ -12,7 +12,7 @@ import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 
-/** {@code /verify}: checks a receipt in the browser, without relying on this server. */
+/** {@code /verify}: checks a receipt in the browser, without uploading it. */
 @Controller
 public class VerifyPage {
   private final DescriptionController description;

@@ -28,7 +28,7 @@ public interface Engine {
 
   Optional<String> refusal(ContainerSpec spec);
 
-  /** Returns the opt-in features that the provider has enabled and this engine supports. */
+  /** Returns the opt-in features that this engine offers. Most depend on the provider's settings. */
   default Set<ContainerFeature> optIns() {
     return Set.of();
   }
