@@ -89,17 +89,20 @@ public final class PaymentModule {
             budgets::require,
             clockMs,
             wake);
-    SessionCounter counter = new SessionCounter(database, sessionService, () -> clockMs.getAsLong() / 1_000);
+    SessionCounter counter =
+        new SessionCounter(database, sessionService, () -> clockMs.getAsLong() / 1_000);
     boolean metered = chain.deployment().find("RateMarket").isPresent();
     this.sessions =
         metered
             ? Optional.of(
-                new SessionKeeper(database, chain, parts.calls(), sessionService, counter, clockMs, wake))
+                new SessionKeeper(
+                    database, chain, parts.calls(), sessionService, counter, clockMs, wake))
             : Optional.empty();
     Facilitator facilitator =
         new Facilitator(
             database, chain, paymentDesk, sentAs, clockMs, wake, Duration.ofSeconds(30));
-    this.vouchers = metered ? Optional.of(new PaidSessions(sessionService, counter)) : Optional.empty();
+    this.vouchers =
+        metered ? Optional.of(new PaidSessions(sessionService, counter)) : Optional.empty();
     this.requests =
         Deposits.of(chain.deployment())
             .map(_ -> new PaidRequests(paymentDesk, payments, vouchers, facilitator));

@@ -329,7 +329,10 @@ public final class OfferBook {
           jobs += own.holder().equals(holder) ? 1 : 0;
           places += own.holder().equals(holder) ? own.places() : 0;
         }
-        best = slot.freeIgnoringOwnHolds(jobs, places) >= slot.view.places(query.request) ? slot : best;
+        best =
+            slot.freeIgnoringOwnHolds(jobs, places) >= slot.view.places(query.request)
+                ? slot
+                : best;
       }
     }
     return best;

@@ -117,7 +117,6 @@ public final class Inspector {
     throw unknown();
   }
 
-
   private static CollateralItem json(byte[] raw, String source) {
     JsonNode tree;
     try {
@@ -163,7 +162,6 @@ public final class Inspector {
     return value.stringValue();
   }
 
-
   /** Identifies an NVIDIA manifest by the tagId in its root tag, without parsing the XML. */
   private static CollateralItem rim(byte[] raw, String source, Instant now) {
     String head = new String(raw, 0, Math.min(raw.length, 8192), UTF_8);
@@ -182,7 +180,6 @@ public final class Inspector {
     Instant from = now.minus(Duration.ofDays(1));
     return new CollateralItem(Kind.NVIDIA_RIM, id, new Validity(from, now.plus(RIM)), source, raw);
   }
-
 
   private static final String LIST = "-----BEGIN X509 CRL-----";
 

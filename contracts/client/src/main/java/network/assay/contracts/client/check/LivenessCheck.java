@@ -93,11 +93,13 @@ public final class LivenessCheck {
         "oracles' coins",
         () -> {
           List<Address> all = new ArrayList<>(committee.seated());
-          all.forEach(key -> findings.ask("coins of oracle " + key, () -> gasBalance("oracle", key)));
+          all.forEach(
+              key -> findings.ask("coins of oracle " + key, () -> gasBalance("oracle", key)));
         });
     limits
         .payers()
-        .forEach(payer -> findings.ask("coins of payer " + payer, () -> gasBalance("payer", payer)));
+        .forEach(
+            payer -> findings.ask("coins of payer " + payer, () -> gasBalance("payer", payer)));
   }
 
   private CheckResult gasBalance(String what, Address account) {

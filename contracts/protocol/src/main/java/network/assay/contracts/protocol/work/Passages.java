@@ -13,17 +13,18 @@ import network.assay.contracts.protocol.JobSpec;
  * must get identical lists, so these rules depend on no Unicode table, locale or platform:
  *
  * <ol>
- * <li>The input is strict UTF-8 of at most {@value #INPUT_BYTES_MAX} bytes. Overlong forms, lone
- *     surrogates and truncated sequences are rejected. A byte order mark is an ordinary character.
- * <li>CR LF and a lone CR become LF. <em>White space</em> is exactly U+0009..000D, 0020, 0085,
- *     00A0, 1680, 2000..200A, 2028, 2029, 202F, 205F, 3000.
- * <li>Lines with only white space separate paragraphs. Each paragraph is trimmed, and each run of
- *     white space in it, including line ends, becomes one space.
- * <li>A paragraph of more than {@value #PASSAGE_CODE_POINTS_MAX} code points is split repeatedly:
- *     at the last sentence end within that limit, otherwise at the last space within it, otherwise
- *     exactly at the limit. A sentence ends after one of {@code . ! ?} or U+2026 that a space
- *     follows, and after U+3002, U+FF01, U+FF1F. A space at the split is dropped.
- * <li>An input with no passage, or with more than {@value #PASSAGES_MAX}, is rejected.
+ *   <li>The input is strict UTF-8 of at most {@value #INPUT_BYTES_MAX} bytes. Overlong forms, lone
+ *       surrogates and truncated sequences are rejected. A byte order mark is an ordinary
+ *       character.
+ *   <li>CR LF and a lone CR become LF. <em>White space</em> is exactly U+0009..000D, 0020, 0085,
+ *       00A0, 1680, 2000..200A, 2028, 2029, 202F, 205F, 3000.
+ *   <li>Lines with only white space separate paragraphs. Each paragraph is trimmed, and each run of
+ *       white space in it, including line ends, becomes one space.
+ *   <li>A paragraph of more than {@value #PASSAGE_CODE_POINTS_MAX} code points is split repeatedly:
+ *       at the last sentence end within that limit, otherwise at the last space within it,
+ *       otherwise exactly at the limit. A sentence ends after one of {@code . ! ?} or U+2026 that a
+ *       space follows, and after U+3002, U+FF01, U+FF1F. A space at the split is dropped.
+ *   <li>An input with no passage, or with more than {@value #PASSAGES_MAX}, is rejected.
  * </ol>
  *
  * <p>Lengths count code points, not UTF-16 units or bytes.

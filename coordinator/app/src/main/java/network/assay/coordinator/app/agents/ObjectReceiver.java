@@ -23,7 +23,9 @@ final class ObjectReceiver implements StreamObserver<ObjectPart> {
   private boolean over;
 
   ObjectReceiver(
-      StoredObjects objects, Function<ObjectQuery, Claim> authenticator, StreamObserver<ObjectState> reply) {
+      StoredObjects objects,
+      Function<ObjectQuery, Claim> authenticator,
+      StreamObserver<ObjectState> reply) {
     this.objects = objects;
     this.authenticator = authenticator;
     this.reply = reply;

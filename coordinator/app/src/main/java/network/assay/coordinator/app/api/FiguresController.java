@@ -3,6 +3,7 @@ package network.assay.coordinator.app.api;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.Schema;
+import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -26,7 +27,6 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
 import org.springframework.web.bind.annotation.RestController;
-import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.web.util.UriComponentsBuilder;
 
 /**
@@ -154,7 +154,9 @@ public class FiguresController {
   @Csv.Response
   @GetMapping("/v1/network/jobs.csv")
   ResponseEntity<byte[]> jobsCsv(
-      @ModelAttribute Period period, @ModelAttribute Selection selection, HttpServletRequest request) {
+      @ModelAttribute Period period,
+      @ModelAttribute Selection selection,
+      HttpServletRequest request) {
     List<JobLine> jobs = lines(period, selection);
     Csv csv =
         new Csv(
@@ -197,7 +199,11 @@ public class FiguresController {
   /** Builds the Link header for the next page, keeping the current query's filters. */
   static String nextLink(@Nullable String query, String after) {
     String next =
-        UriComponentsBuilder.newInstance().query(query).replaceQueryParam("after", after).build().toString();
+        UriComponentsBuilder.newInstance()
+            .query(query)
+            .replaceQueryParam("after", after)
+            .build()
+            .toString();
     return "<" + next + ">; rel=\"next\"";
   }
 

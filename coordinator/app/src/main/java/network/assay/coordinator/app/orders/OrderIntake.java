@@ -92,7 +92,11 @@ public final class OrderIntake {
   }
 
   public OrderIntake(
-      Database database, Chain chain, OfferService offerService, LongSupplier clockMs, Runnable wake) {
+      Database database,
+      Chain chain,
+      OfferService offerService,
+      LongSupplier clockMs,
+      Runnable wake) {
     this(database, chain, offerService, clockMs, wake, Agents.NONE, Storage.NONE);
   }
 
@@ -345,7 +349,8 @@ public final class OrderIntake {
         return place(s, orderHash, spec, nowS, payable, excluded);
       } catch (WouldRevert e) {
         Standing offer = e.offer;
-        boolean anotherMayDo = offerService.blame(e.error(), offer.offerHash(), offer.offer().device());
+        boolean anotherMayDo =
+            offerService.blame(e.error(), offer.offerHash(), offer.offer().device());
         if (!anotherMayDo || excluded.size() >= OFFERS_TRIED_MAX) {
           throw conflict(
               "OPEN_WOULD_REVERT", "The market would reject this order: " + e.getMessage());

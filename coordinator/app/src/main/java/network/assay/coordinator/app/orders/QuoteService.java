@@ -117,7 +117,8 @@ public final class QuoteService {
     chain.requireGas();
     JobSpec spec = JobSpec.parse(ask.spec());
     long nowS = chain.nowS();
-    Request request = request(ask, spec, spec.readiness(), Set.of()).only(offerService.readerOf(spec));
+    Request request =
+        request(ask, spec, spec.readiness(), Set.of()).only(offerService.readerOf(spec));
     Placement placement =
         holder.isPresent()
             ? offerService.quote(request, holder.get(), VALID_S * 1_000, nowS)

@@ -152,7 +152,8 @@ public final class Facilitator {
     String hash = mined == null ? sentAs.apply(PaymentService.key(orderHash)) : mined;
     return new Settled(
         state.equals("DONE"),
-        SettlementResponse.paid(hash, network(), payer, paymentService.moved(order, orderHash)).toJson());
+        SettlementResponse.paid(hash, network(), payer, paymentService.moved(order, orderHash))
+            .toJson());
   }
 
   private Settled failed(Address payer, String reason) {
@@ -163,7 +164,8 @@ public final class Facilitator {
   private void enqueue(Order order, PaymentPayload paid) {
     Bytes32 orderHash = paymentService.hash(order);
     if (sent(orderHash).isEmpty()) {
-      Optional<Call> transfer = paymentService.transfer(order, paymentService.checked(order, paid), order.amount());
+      Optional<Call> transfer =
+          paymentService.transfer(order, paymentService.checked(order, paid), order.amount());
       if (transfer.isEmpty()) {
         return; // a third party has already submitted the transfer
       }
@@ -176,7 +178,8 @@ public final class Facilitator {
         return;
       }
     }
-    byte[] transfer = paymentService.call(WalletPayment.of(paid), paymentService.moved(order, orderHash)).data();
+    byte[] transfer =
+        paymentService.call(WalletPayment.of(paid), paymentService.moved(order, orderHash)).data();
     if (!Arrays.equals(sent(orderHash).orElseThrow().call().data(), transfer)) {
       throw conflict(
           "OTHER_PAYMENT", "The order already has another payment, so this one was not sent.");

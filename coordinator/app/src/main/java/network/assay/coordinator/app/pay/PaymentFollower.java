@@ -142,7 +142,8 @@ public final class PaymentFollower {
       return known.get().state().equals("DUE");
     }
     Optional<Outbox.Entry> onward =
-        paymentService.onward(payment.order())
+        paymentService
+            .onward(payment.order())
             .map(call ->
                 new Outbox.Entry(key, Outbox.Kind.PAY, JobIds.of(payment.orderHash(), 1), call));
     if (onward.isPresent()

@@ -59,7 +59,11 @@ public final class Placer {
    * @param agents used to request the Accept that is needed to open a metered job
    */
   public Placer(
-      Database database, Chain chain, OfferService offerService, LongSupplier clockMs, Agents agents) {
+      Database database,
+      Chain chain,
+      OfferService offerService,
+      LongSupplier clockMs,
+      Agents agents) {
     this.agents = agents;
     this.database = database;
     this.chain = chain;
@@ -130,7 +134,8 @@ public final class Placer {
     BigInteger payable = Deposits.payable(chain, job);
     for (int i = 0; i < PASSED_OVER_MAX; i++) {
       Request request = requestFor(job, payable, excluded);
-      if (!(offerService.match(request, chain.nowS()) instanceof Placement.Match(OfferView next, _))) {
+      if (!(offerService.match(request, chain.nowS())
+          instanceof Placement.Match(OfferView next, _))) {
         return Optional.empty();
       }
       if (connected.test(next.offer().device())) {

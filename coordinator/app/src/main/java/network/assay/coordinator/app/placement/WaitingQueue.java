@@ -52,7 +52,11 @@ public final class WaitingQueue {
   private double eachMs = -1;
 
   public WaitingQueue(
-      Database database, Chain chain, OfferService offerService, Placer placer, LongSupplier clockMs) {
+      Database database,
+      Chain chain,
+      OfferService offerService,
+      Placer placer,
+      LongSupplier clockMs) {
     this.database = database;
     this.chain = chain;
     this.offerService = offerService;

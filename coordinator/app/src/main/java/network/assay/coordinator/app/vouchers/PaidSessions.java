@@ -92,7 +92,8 @@ public final class PaidSessions implements SessionScheme {
   }
 
   private String response(Session session, String transaction) {
-    return SettlementResponse.paid(transaction, sessionService.network(), session.consumer(), session.price())
+    return SettlementResponse.paid(
+            transaction, sessionService.network(), session.consumer(), session.price())
         .encode();
   }
 
@@ -118,7 +119,8 @@ public final class PaidSessions implements SessionScheme {
     } catch (NumberFormatException e) {
       throw RefusedException.malformed("MALFORMED_NUMBER", "The session id must be a number.");
     }
-    return sessionService.find(jobId)
+    return sessionService
+        .find(jobId)
         .orElseThrow(() ->
             RefusedException.notFound("UNKNOWN_SESSION", "Session " + id + " was not found."));
   }

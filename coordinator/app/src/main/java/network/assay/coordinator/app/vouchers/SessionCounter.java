@@ -77,7 +77,8 @@ public final class SessionCounter {
   /**
    * @param nowS the approximate chain time; asking the chain would be slower than the request
    */
-  public SessionCounter(Database database, PaymentSessionService sessionService, LongSupplier nowS) {
+  public SessionCounter(
+      Database database, PaymentSessionService sessionService, LongSupplier nowS) {
     this.nowS = nowS;
     this.sessionService = sessionService;
     this.takings = new GroupCommit<>(TOGETHER_MAX, all -> SessionRows.take(database, all));
@@ -140,7 +141,9 @@ public final class SessionCounter {
       throw PaymentSessionService.gone(session);
     }
     Optional<Done> earlier =
-        session.tickets().isTaken(ticket) ? sessionService.repeat(session, paid, work) : Optional.empty();
+        session.tickets().isTaken(ticket)
+            ? sessionService.repeat(session, paid, work)
+            : Optional.empty();
     Done done = earlier.orElseThrow(() -> used(new Key(session.jobId(), ticket)));
     return new Sold(session, checked(done, work), 0);
   }
@@ -169,7 +172,8 @@ public final class SessionCounter {
       return session;
     }
     Session row =
-        sessionService.find(jobId)
+        sessionService
+            .find(jobId)
             .orElseThrow(() ->
                 conflict("UNKNOWN_SESSION", "Open session " + JobIds.text(jobId) + " first."));
     if (row.state() != State.OPEN) {
@@ -199,7 +203,8 @@ public final class SessionCounter {
       throw unpaid(session, "insufficient_funds", "the session has " + session.funded());
     }
     Voucher voucher = new Voucher(session.jobId(), session.acceptor(), paid.cumulative());
-    Optional<Address> signer = Secp256k1.recover(voucher.digest(sessionService.domain()), paid.voucher());
+    Optional<Address> signer =
+        Secp256k1.recover(voucher.digest(sessionService.domain()), paid.voucher());
     if (!signer.equals(Optional.of(session.consumer()))) {
       throw unpaid(session, "invalid_voucher_signature", "expected " + session.consumer());
     }

@@ -170,10 +170,12 @@ public class FiguresPages {
                 new Audited(WindowLine.ofDevice(tx, address), AuditLine.ofDevice(tx, address))));
     Address provider = device.node().provider();
     model.addAttribute(
-        "endings", figuresService.recent(new EndingsOf(provider), (tx, _) -> RentalEndings.of(tx, provider)));
+        "endings",
+        figuresService.recent(new EndingsOf(provider), (tx, _) -> RentalEndings.of(tx, provider)));
     model.addAttribute("hours", hours);
     model.addAttribute("plots", hours.isEmpty() ? List.of() : TelemetryPlots.of(hours));
-    model.addAttribute("jobs", figuresService.jobs(span, Optional.of(address), Optional.empty(), JOBS_SHOWN));
+    model.addAttribute(
+        "jobs", figuresService.jobs(span, Optional.of(address), Optional.empty(), JOBS_SHOWN));
     return "device";
   }
 

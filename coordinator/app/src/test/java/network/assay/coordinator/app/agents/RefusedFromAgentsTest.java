@@ -157,7 +157,8 @@ class RefusedFromAgentsTest {
 
   private void refusedOffer(String name, Offer offer, Signature signature) {
     OfferService offerService = new OfferService(database, chain, () -> 7L);
-    assertThatThrownBy(() -> offerService.put(offer, signature, "device", Set.of(TestParties.MODEL), 1))
+    assertThatThrownBy(
+            () -> offerService.put(offer, signature, "device", Set.of(TestParties.MODEL), 1))
         .as(name)
         .hasMessageContaining(name);
     assertThat(offerService.shown(10)).isEmpty();

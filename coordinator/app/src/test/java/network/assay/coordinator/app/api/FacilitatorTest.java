@@ -98,11 +98,15 @@ class FacilitatorTest {
                 intake,
                 paymentService,
                 new ResultChecks(
-                    database, new CommitteeViews(chain, Map::of), paymentService::heldSecret, () -> 7L),
+                    database,
+                    new CommitteeViews(chain, Map::of),
+                    paymentService::heldSecret,
+                    () -> 7L),
                 sentAs,
                 () -> 7L),
             Optional.empty(),
-            new Facilitator(database, chain, paymentService, sentAs, () -> 7L, this::mine, Duration.ZERO));
+            new Facilitator(
+                database, chain, paymentService, sentAs, () -> 7L, this::mine, Duration.ZERO));
     api =
         ApiApplication.start(
             new ApiApplication.Parts(
@@ -353,7 +357,9 @@ class FacilitatorTest {
     PaymentPayload paid = PaymentPayload.decode(Base64.getEncoder().encodeToString(header));
     Work work = Work.embeddings(TestParties.MODEL.hex(), List.of(text));
     Bytes32 order = paymentService.take(paid, work, "somebody").orderHash();
-    assertThat(paymentService.take(paid, work, "somebody").orderHash()).as("the same again").isEqualTo(order);
+    assertThat(paymentService.take(paid, work, "somebody").orderHash())
+        .as("the same again")
+        .isEqualTo(order);
     return database
         .transaction(tx -> Outbox.find(tx, "pay/" + order.hex()))
         .flatMap(sent -> UptoPayment.moved(sent.call().data()))

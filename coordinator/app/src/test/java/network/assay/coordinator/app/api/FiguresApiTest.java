@@ -67,7 +67,8 @@ class FiguresApiTest {
   /** Covers every controller, including those that only some coordinators have. */
   @Test
   void theLinkToTheNextPageKeepsTheFilters() {
-    assertThat(FiguresController.nextLink("fromS=5&after=1-2", "3-4")).isEqualTo("<?fromS=5&after=3-4>; rel=\"next\"");
+    assertThat(FiguresController.nextLink("fromS=5&after=1-2", "3-4"))
+        .isEqualTo("<?fromS=5&after=3-4>; rel=\"next\"");
     assertThat(FiguresController.nextLink(null, "3-4")).startsWith("<?after=3-4>");
   }
 

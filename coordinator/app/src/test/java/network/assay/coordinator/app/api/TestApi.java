@@ -51,7 +51,8 @@ public final class TestApi implements AutoCloseable {
     this.chain = chain;
     offerService = new OfferService(database, chain, () -> 7L);
     objects = TestObjects.in(folder, database, OBJECT_BYTES_MAX);
-    running = ApiApplication.start(parts(database, chain, offerService, objects), "127.0.0.1", 0, faucet);
+    running =
+        ApiApplication.start(parts(database, chain, offerService, objects), "127.0.0.1", 0, faucet);
   }
 
   /** An interface that sells nothing over HTTP 402. */
@@ -63,7 +64,10 @@ public final class TestApi implements AutoCloseable {
         offerService,
         new OrderIntake(database, chain, offerService, () -> 7L, () -> {}),
         new QuoteService(
-            chain, offerService, new QuoteService.Windows(600, 30, 60, 60), TestParties.COORDINATOR::sign),
+            chain,
+            offerService,
+            new QuoteService.Windows(600, 30, 60, 60),
+            TestParties.COORDINATOR::sign),
         new ChangeNotifier(database),
         objects,
         false,

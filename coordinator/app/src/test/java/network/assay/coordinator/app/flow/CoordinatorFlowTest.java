@@ -100,7 +100,8 @@ class CoordinatorFlowTest {
   }
 
   private OutboxWorker worker() {
-    return new OutboxWorker(database, chain, chain, offerService, placer, () -> 7L, "life " + lives);
+    return new OutboxWorker(
+        database, chain, chain, offerService, placer, () -> 7L, "life " + lives);
   }
 
   private OrderIntake.Taken submit(long amount) {

@@ -250,7 +250,8 @@ class MeteredFlowTest {
   }
 
   private void workUntil(String what, BooleanSupplier done) {
-    OutboxWorker worker = new OutboxWorker(database, chain, chain, offerService, placer, () -> 7L, "one");
+    OutboxWorker worker =
+        new OutboxWorker(database, chain, chain, offerService, placer, () -> 7L, "one");
     Await.until(
         what,
         () -> {

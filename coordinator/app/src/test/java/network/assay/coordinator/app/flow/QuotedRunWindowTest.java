@@ -38,7 +38,10 @@ class QuotedRunWindowTest {
     offerService = new OfferService(TestDatabase.empty(), chain, () -> 7L);
     quotes =
         new QuoteService(
-            chain, offerService, new QuoteService.Windows(600, 30, 60, 60), TestParties.COORDINATOR::sign);
+            chain,
+            offerService,
+            new QuoteService.Windows(600, 30, 60, 60),
+            TestParties.COORDINATOR::sign);
   }
 
   private void offer(int device, long durationMaxS) {

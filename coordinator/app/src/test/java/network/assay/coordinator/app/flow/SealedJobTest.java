@@ -43,7 +43,10 @@ class SealedJobTest {
     offerService = new OfferService(database, chain, () -> 7L);
     quotes =
         new QuoteService(
-            chain, offerService, new QuoteService.Windows(600, 30, 60, 60), TestParties.COORDINATOR::sign);
+            chain,
+            offerService,
+            new QuoteService.Windows(600, 30, 60, 60),
+            TestParties.COORDINATOR::sign);
     offers(1, 10, new ContainerNeeds(true, false, false));
     offers(2, 20, new ContainerNeeds(true, false, false));
   }

@@ -76,7 +76,8 @@ public final class TestParties {
   }
 
   /** The device of this owner registers and puts its offer. */
-  public static void offers(FakeChain chain, OfferService offerService, int device, long price, int owner) {
+  public static void offers(
+      FakeChain chain, OfferService offerService, int device, long price, int owner) {
     Address address = key(device).address();
     chain.devices.put(address, new Chain.Device(address(owner), true, DEVICE_CLASS));
     Offer offer = offer(device, price, chain.nowS + 10_000);

@@ -101,7 +101,8 @@ class PaidOnceTest {
             follower,
             Optional.of(
                 new PaidSessions(sessions, new SessionCounter(database, sessions, () -> 7L))),
-            new Facilitator(database, chain, paymentService, _ -> HASH, () -> 7L, () -> {}, Duration.ZERO),
+            new Facilitator(
+                database, chain, paymentService, _ -> HASH, () -> 7L, () -> {}, Duration.ZERO),
             new PaidRequests.Timeouts(Duration.ZERO, Duration.ZERO));
   }
 

@@ -87,7 +87,8 @@ class AcceptRequestsTest {
 
   /** A row that somebody looks at in that moment is skipped, and sent by the next step. */
   private void sendAll() throws InterruptedException {
-    OutboxWorker worker = new OutboxWorker(database, chain, chain, offerService, placer, () -> 7L, "us");
+    OutboxWorker worker =
+        new OutboxWorker(database, chain, chain, offerService, placer, () -> 7L, "us");
     Await.until(
         "a step that sends the request",
         () -> {
@@ -157,7 +158,8 @@ class AcceptRequestsTest {
     awaitUnfunded(jobId, "this agent is being drained");
     Await.until(
         "both devices to be free",
-        () -> offerService.shown(10).stream().allMatch(shown -> shown.view().concurrentLeft() == 4));
+        () ->
+            offerService.shown(10).stream().allMatch(shown -> shown.view().concurrentLeft() == 4));
   }
 
   @Test

@@ -71,7 +71,10 @@ class ReplicaAssignerTest {
     intake = new OrderIntake(database, chain, offerService, () -> 7L, () -> {});
     quotes =
         new QuoteService(
-            chain, offerService, new QuoteService.Windows(600, 30, 60, 60), TestParties.COORDINATOR::sign);
+            chain,
+            offerService,
+            new QuoteService.Windows(600, 30, 60, 60),
+            TestParties.COORDINATOR::sign);
     chain.balances.put(TestParties.CONSUMER.address(), BigInteger.valueOf(1_000));
     for (int device = 1; device <= OWNERS + 1; device++) {
       offers(offerService, device, Math.min(device, OWNERS)); // the last owner has two devices

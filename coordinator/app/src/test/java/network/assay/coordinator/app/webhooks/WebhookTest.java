@@ -30,10 +30,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
-import org.junit.jupiter.api.Timeout;
 
 /** A consumer is told what happens to a job: signed, at least once, and never our own network. */
 @Tag("integration")
@@ -128,10 +128,12 @@ class WebhookTest {
   @Test
   @Timeout(30)
   void aReceiverThatNeverSendsItsBodyHoldsUpNoDelivery() {
-    server.createContext("/hook", exchange -> {
-      exchange.sendResponseHeaders(200, 10);
-      exchange.getResponseBody().flush();
-    });
+    server.createContext(
+        "/hook",
+        exchange -> {
+          exchange.sendResponseHeaders(200, 10);
+          exchange.getResponseBody().flush();
+        });
 
     round(true);
 

@@ -28,7 +28,13 @@ class SignalChainingTest {
 
     public static void main(String[] none) throws InterruptedException {
       System.out.println("devices: " + !OpenCl.devices().isEmpty());
-      System.out.println("repeated: " + (OpenCl.devices().size() - OpenCl.devices().stream().map(device -> device.id().address()).distinct().count()));
+      System.out.println(
+          "repeated: "
+              + (OpenCl.devices().size()
+                  - OpenCl.devices().stream()
+                      .map(device -> device.id().address())
+                      .distinct()
+                      .count()));
       System.out.println(Engines.whyNoOpenClCard());
       Thread.sleep(300); // -Xcheck:jni looks at the handlers a hundred times a second
     }

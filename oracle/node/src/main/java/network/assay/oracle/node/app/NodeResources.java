@@ -21,7 +21,6 @@ import network.assay.contracts.client.sign.TxSigner;
 import network.assay.contracts.client.store.SqliteStore;
 import network.assay.contracts.client.store.Store;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.NodeCertificate;
 import network.assay.contracts.service.dispute.Retries;
 import network.assay.contracts.service.network.NetworkDescription.Oracle;

@@ -15,7 +15,6 @@ import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.engine.OracleEngine;
 import network.assay.oracle.node.evidence.Judge;
 import network.assay.oracle.node.inference.engines.ModelLoader;
-import network.assay.oracle.node.operate.OperatorFile;
 import network.assay.oracle.node.operate.OperatorToken;
 import network.assay.oracle.node.read.JsonResponses;
 import network.assay.oracle.node.read.PublicApiFilter;

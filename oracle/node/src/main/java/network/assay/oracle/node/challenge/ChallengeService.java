@@ -88,7 +88,8 @@ public final class ChallengeService extends OracleChallengeGrpc.OracleChallengeI
 
   @Override
   public StreamObserver<ChallengeChunk> putChallengeOpening(StreamObserver<SignedStruct> answer) {
-    return new OpeningUpload(this, challengeManager, (ServerCallStreamObserver<SignedStruct>) answer);
+    return new OpeningUpload(
+        this, challengeManager, (ServerCallStreamObserver<SignedStruct>) answer);
   }
 
   SignedStruct signed(TypedStruct own) {

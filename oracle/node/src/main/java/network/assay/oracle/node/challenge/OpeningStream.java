@@ -69,7 +69,8 @@ final class OpeningStream extends InputStream {
     try {
       byte[] taken = chunks.poll(CHUNK_TIMEOUT_S, TimeUnit.SECONDS);
       if (taken == null) {
-        throw new IOException("The upload of the opening timed out after " + CHUNK_TIMEOUT_S + " s.");
+        throw new IOException(
+            "The upload of the opening timed out after " + CHUNK_TIMEOUT_S + " s.");
       }
       ended = taken.length == 0; // An empty chunk means END: put() queues no empty chunks.
       chunk = taken;

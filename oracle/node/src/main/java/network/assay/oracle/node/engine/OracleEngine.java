@@ -318,8 +318,7 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
       committees.block(turn, head.timestampS());
       openings.onHead(turn, head);
     } catch (ChainException e) {
-      LOG.debug(
-          "not yet: {}", e.getMessage()); // The first committee is not on chain yet.
+      LOG.debug("not yet: {}", e.getMessage()); // The first committee is not on chain yet.
     }
   }
 

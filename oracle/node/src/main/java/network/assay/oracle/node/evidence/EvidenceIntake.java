@@ -340,7 +340,8 @@ public final class EvidenceIntake {
 
   /** Returns the oracles' signed seeds whose samples the device has not yet sent to this node. */
   public List<SignedStruct> unopened(long jobId) {
-    return await(loop.call(_ -> evidenceHandler.unopened(jobId))).orElseGet(() -> late.unopened(jobId));
+    return await(loop.call(_ -> evidenceHandler.unopened(jobId)))
+        .orElseGet(() -> late.unopened(jobId));
   }
 
   private void adopt(JobOnChain job, Bytes32 bundleHash) {
@@ -377,7 +378,8 @@ public final class EvidenceIntake {
       // The program's files are missing, so drop the opening. The device is told to resend it.
       return !fromDevice;
     }
-    return await(loop.call(turn -> evidenceHandler.opening(turn, facts, opening, members, fromDevice)));
+    return await(
+        loop.call(turn -> evidenceHandler.opening(turn, facts, opening, members, fromDevice)));
   }
 
   private boolean hasFiles(CaseFacts facts, OpeningMessage message) {

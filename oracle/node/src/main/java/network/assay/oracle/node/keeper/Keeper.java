@@ -192,7 +192,8 @@ public final class Keeper implements ChainObserver, AutoCloseable {
   }
 
   private boolean maySend(long nowS) {
-    return turns.maySend(parts.self(), members.keys(), nowS) && parts.gasAllowance().closed().isEmpty();
+    return turns.maySend(parts.self(), members.keys(), nowS)
+        && parts.gasAllowance().closed().isEmpty();
   }
 
   @Override

@@ -137,8 +137,7 @@ final class PeerLink implements AutoCloseable {
       ready = false;
     }
     if (state == ConnectivityState.IDLE && !closed) {
-      channel.getState(
-          true); // Reopens a lost connection, with gRPC's own backoff.
+      channel.getState(true); // Reopens a lost connection, with gRPC's own backoff.
     }
   }
 

@@ -135,7 +135,8 @@ final class ChainReporter implements Reporter {
   }
 
   private void post(NetworkReport report, long epoch, QuorumSignatures quorum) {
-    if (parts.gasAllowance().closed().isPresent() || latest(reports.latest()).hour() >= report.hour()) {
+    if (parts.gasAllowance().closed().isPresent()
+        || latest(reports.latest()).hour() >= report.hour()) {
       return;
     }
     try {

@@ -154,7 +154,8 @@ class EventLoopTest {
 
   private CompletableFuture<Boolean> observes(long job) {
     return loop.call(turn -> {
-      committeeManager.observe(turn, 1, new PackedVerdict(job, VerdictCode.OK, BigInteger.ONE, LEAF), LEAF);
+      committeeManager.observe(
+          turn, 1, new PackedVerdict(job, VerdictCode.OK, BigInteger.ONE, LEAF), LEAF);
       return true;
     });
   }

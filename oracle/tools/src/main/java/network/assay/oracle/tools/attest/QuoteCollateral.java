@@ -65,7 +65,6 @@ final class QuoteCollateral {
     };
   }
 
-
   private static List<byte[]> json(byte[] raw) {
     JsonNode root;
     try {
@@ -205,7 +204,6 @@ final class QuoteCollateral {
     }
     return -1;
   }
-
 
   /** Extracts the body of a saved HTTP response, and the issuer chains in its headers. */
   private static List<byte[]> answer(byte[] raw) {

@@ -102,7 +102,6 @@ final class RowJudge {
     return Ear.parse(ear.toJson()).submods().equals(ear.submods()) ? null : "not written as read";
   }
 
-
   private @Nullable String evidence(Row row, Family family) throws IOException {
     List<Path> pile =
         new ArrayList<>(family == Family.SGX || family == Family.TDX ? List.of() : beside(row));
@@ -236,7 +235,6 @@ final class RowJudge {
     }
     return good ? null : "status " + found.tcbStatus() + " " + found.finding();
   }
-
 
   private static String group(String name) {
     int end = name.lastIndexOf("__");

@@ -29,10 +29,10 @@ import network.assay.testchain.fixtures.TestJvm;
  * block a second. There are three cases, depending on the state of the payment:
  *
  * <ul>
- * <li>Not yet paid: the first device that is asked hangs, and another gets the order.
- * <li>Paid and assigned on chain: the job cannot be reassigned before its acceptWindowS ends.
- * <li>Accepted and running: the escrow is locked until runUntil. The consumer's client therefore
- *     pays for a second order automatically, and the first order is refunded later.
+ *   <li>Not yet paid: the first device that is asked hangs, and another gets the order.
+ *   <li>Paid and assigned on chain: the job cannot be reassigned before its acceptWindowS ends.
+ *   <li>Accepted and running: the escrow is locked until runUntil. The consumer's client therefore
+ *       pays for a second order automatically, and the first order is refunded later.
  * </ul>
  */
 final class LostNodes implements AutoCloseable {

@@ -28,7 +28,9 @@ public interface Engine {
 
   Optional<String> refusal(ContainerSpec spec);
 
-  /** Returns the opt-in features that this engine offers. Most depend on the provider's settings. */
+  /**
+   * Returns the opt-in features that this engine offers. Most depend on the provider's settings.
+   */
   default Set<ContainerFeature> optIns() {
     return Set.of();
   }

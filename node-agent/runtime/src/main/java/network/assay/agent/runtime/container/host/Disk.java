@@ -42,7 +42,14 @@ public final class Disk {
               .formatted(limits.diskBytes(), limits.filesMax() + INODES_RESERVED);
       String _ =
           Commands.must(
-              COMMAND_TIMEOUT, "mount", "-t", "tmpfs", "-o", options, "assay", folder.disk().toString());
+              COMMAND_TIMEOUT,
+              "mount",
+              "-t",
+              "tmpfs",
+              "-o",
+              options,
+              "assay",
+              folder.disk().toString());
     }
     for (Path inner : List.of(folder.out(), folder.tmp())) {
       share(inner, owner);
@@ -88,7 +95,8 @@ public final class Disk {
       throws SandboxException, InterruptedException, IOException {
     String image = folder.diskImage().toString();
     if (!isMounted(folder.disk())
-        && Commands.run(Map.of("LC_ALL", "C"), COMMAND_TIMEOUT, List.of(program("dumpe2fs"), "-h", image))
+        && Commands.run(
+                Map.of("LC_ALL", "C"), COMMAND_TIMEOUT, List.of(program("dumpe2fs"), "-h", image))
             .out()
             .lines()
             .anyMatch(line -> line.matches("Filesystem state: +clean"))) {
@@ -162,6 +170,7 @@ public final class Disk {
   }
 
   public static void bind(Path source, Path target) throws SandboxException, InterruptedException {
-    String _ = Commands.must(COMMAND_TIMEOUT, "mount", "--bind", source.toString(), target.toString());
+    String _ =
+        Commands.must(COMMAND_TIMEOUT, "mount", "--bind", source.toString(), target.toString());
   }
 }

@@ -15,9 +15,9 @@ import network.assay.oracle.verify.attest.FamilyVerifier;
 import network.assay.oracle.verify.attest.Hashes;
 import network.assay.oracle.verify.attest.Policy;
 import network.assay.oracle.verify.attest.TrustAnchors;
+import network.assay.oracle.verify.attest.json.StrictJson;
 import network.assay.oracle.verify.attest.x509.VerifyKey;
 import tools.jackson.databind.JsonNode;
-import network.assay.oracle.verify.attest.json.StrictJson;
 
 /**
  * Verifies an EAT Attestation Result (EAR) that another verifier issued. The caller supplies the

@@ -135,7 +135,6 @@ final class TpmJson {
     return Optional.empty();
   }
 
-
   private void collect(JsonNode node) {
     if (++nodes > NODES_MAX || leaves.size() > LEAVES_MAX || keylime.size() > QUOTES_MAX) {
       throw new AttestException(REASON, "more values", "at most " + LEAVES_MAX + " of bytes");
@@ -205,7 +204,6 @@ final class TpmJson {
   private static String plain(String name) {
     return name.replace("_", "").toLowerCase(Locale.ROOT);
   }
-
 
   private Optional<SignedQuote> quote(JsonNode object) {
     TpmQuote message = null;

@@ -41,9 +41,9 @@ import org.bouncycastle.math.ec.ECPoint;
 import org.bouncycastle.util.BigIntegers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class EarTest {
   private static final Instant AT = Instant.ofEpochSecond(1_767_225_600L);
@@ -181,7 +181,8 @@ class EarTest {
         new String(ear(true).toJson(), UTF_8)
             .replaceFirst("\\{", "{\"%s\":%d,".formatted(claim, AT.getEpochSecond() + offsetS));
 
-    assertThat(appraise(claims.getBytes(UTF_8), pair(Curve.P256, 1).key()).reason()).isEqualTo(reason);
+    assertThat(appraise(claims.getBytes(UTF_8), pair(Curve.P256, 1).key()).reason())
+        .isEqualTo(reason);
   }
 
   private static Appraisal appraise(byte[] raw, VerifyKey trusted) {
