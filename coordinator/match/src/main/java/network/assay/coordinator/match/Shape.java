@@ -36,10 +36,7 @@ record Shape(
         level(view.reputation()));
   }
 
-  /**
-   * Maps a reputation to a bucket, so that a search can skip the groups in buckets below the
-   * requested minimum.
-   */
+  /** Converts a reputation to a coarse level. Offers are grouped by level, so a search can skip every group below the order's minimum. */
   static int level(int reputation) {
     return reputation / LEVEL;
   }

@@ -90,7 +90,7 @@ final class Slot {
     return expired || setAside ? 0 : unheldPlaces;
   }
 
-  /** Returns the free GPUs or job slots, ignoring reservations, which a paid order may cancel. */
+  /** Returns the free GPUs or job slots, including those reserved for quotes, which a paid order may take. */
   int freeOfHolds() {
     return expired || setAside ? 0 : freePlaces;
   }

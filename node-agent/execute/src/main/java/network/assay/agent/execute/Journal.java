@@ -70,7 +70,7 @@ public interface Journal extends SignOnce {
 
   Optional<Entry> find(long jobId);
 
-  /** Deletes a job accepted in advance, if it expired or reached the chain without that Accept. */
+  /** Returns at most {@code limit} jobs, newest first. */
   List<Entry> recent(int limit);
 
   /** Returns the jobs whose phase is not CLOSED. */

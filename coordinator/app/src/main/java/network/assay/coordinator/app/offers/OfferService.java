@@ -237,7 +237,7 @@ public final class OfferService {
     return byJob.order(queue);
   }
 
-  /** Notifies other coordinators that the served job has used its offer's capacity. */
+  /** Tells other coordinators that a queued job has taken some of this offer's capacity. */
   public void used(Served served) {
     byJob.used(served);
   }

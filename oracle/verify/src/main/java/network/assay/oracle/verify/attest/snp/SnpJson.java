@@ -151,7 +151,7 @@ public final class SnpJson {
     put(at + 7, 1, integer(node.get("microcode")));
   }
 
-  /** Copies a firmware version, given as an object of three numbers or as three fields. */
+  /** Writes a firmware version into the binary report. The JSON has it either as one nested object or as three top-level fields. */
   private void firmware(int at, String name) {
     JsonNode node = members.get(name);
     String[] parts = {"build", "minor", "major"};
