@@ -36,7 +36,10 @@ record Shape(
         level(view.reputation()));
   }
 
-  /** Converts a reputation to a coarse level. Offers are grouped by level, so a search can skip every group below the order's minimum. */
+  /**
+   * Converts a reputation to a coarse level. Offers are grouped by level, so a search can skip
+   * every group below the order's minimum.
+   */
   static int level(int reputation) {
     return reputation / LEVEL;
   }

@@ -90,7 +90,10 @@ final class Slot {
     return expired || setAside ? 0 : unheldPlaces;
   }
 
-  /** Returns the free GPUs or job slots, including those reserved for quotes, which a paid order may take. */
+  /**
+   * Returns the free GPUs or job slots, including those reserved for quotes, which a paid order may
+   * take.
+   */
   int freeOfHolds() {
     return expired || setAside ? 0 : freePlaces;
   }

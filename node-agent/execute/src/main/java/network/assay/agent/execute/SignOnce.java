@@ -2,7 +2,10 @@ package network.assay.agent.execute;
 
 import network.assay.contracts.protocol.Bytes32;
 
-/** A durable record of what the device key has signed, which prevents conflicting signatures. */
+/**
+ * A durable record of the messages that the device key may sign only once, which prevents
+ * conflicting signatures.
+ */
 @FunctionalInterface
 public interface SignOnce {
 

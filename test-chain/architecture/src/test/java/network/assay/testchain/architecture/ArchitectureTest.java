@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import network.assay.contracts.support.AtomicWriter;
 import network.assay.contracts.support.PublicAddresses;
+import network.assay.contracts.support.UploadedFile;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -99,6 +100,7 @@ class ArchitectureTest {
     assertThat(CLASSES.get(Direction.SUPPORT))
         .filteredOn(type -> !type.getName().startsWith(AtomicWriter.class.getName()))
         .filteredOn(type -> !type.getName().startsWith(PublicAddresses.class.getName()))
+        .filteredOn(type -> !type.getName().startsWith(UploadedFile.class.getName()))
         .isNotEmpty()
         .allSatisfy(type -> assertThat(Purity.violations(type)).isEmpty());
   }

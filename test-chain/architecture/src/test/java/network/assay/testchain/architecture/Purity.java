@@ -27,7 +27,7 @@ final class Purity {
               "java\\.lang\\.(Process|ProcessBuilder|Runtime|ThreadLocal)",
               "java\\.util\\.(Timer|TimerTask)",
               "java\\.util\\.concurrent\\.(ThreadLocalRandom|Executors|ForkJoinPool|CompletableFuture)",
-              "network\\.assay\\.contracts\\.support\\.(AtomicWriter|PublicAddresses).*",
+              "network\\.assay\\.contracts\\.support\\.(AtomicWriter|PublicAddresses|UploadedFile).*",
               "org\\.springframework\\..*",
               "org\\.web3j\\..*",
               "io\\.grpc\\..*",

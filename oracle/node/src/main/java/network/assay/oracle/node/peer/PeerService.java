@@ -27,7 +27,11 @@ import network.assay.oracle.node.evidence.Wire;
 import network.assay.oracle.node.loop.EventLoop;
 import network.assay.oracle.node.store.CommitteeStore;
 
-/** The gRPC service that other oracles call, on virtual threads. A message is acknowledged after its effects are committed, which slows a peer to this node's speed. Evidence that arrives before its job's certificate is only buffered in memory. */
+/**
+ * The gRPC service that other oracles call, on virtual threads. A message is acknowledged after its
+ * effects are committed, which slows a peer to this node's speed. Evidence that arrives before its
+ * job's certificate is only buffered in memory.
+ */
 public final class PeerService extends OraclePeerGrpc.OraclePeerImplBase {
   private static final long ANSWER_MS_MAX = 15_000;
 

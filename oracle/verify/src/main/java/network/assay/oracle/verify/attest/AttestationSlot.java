@@ -41,7 +41,10 @@ public record AttestationSlot(Finding finding, Bytes32 digest) {
     return Keccak.hash(Bytes.start().utf8(TAG).u8(family).raw(Keccak.hash(evidence)).toArray());
   }
 
-  /** Returns a result without verifying TEE evidence. It is accepted if the Order requires no attestation, and inconclusive if this oracle has no policy for it. */
+  /**
+   * Returns a result without verifying TEE evidence. It is accepted if the Order requires no
+   * attestation, and inconclusive if this oracle has no policy for it.
+   */
   public static AttestationSlot judge(EvidenceBundle bundle, Grade grade) {
     return without(finding(bundle, grade));
   }

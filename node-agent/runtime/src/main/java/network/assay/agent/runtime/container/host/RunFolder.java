@@ -144,7 +144,10 @@ public record RunFolder(RunId run, Path path) {
     return path.resolve("engine-id");
   }
 
-  /** A file with the container id of the job's main service. It exists only if another container holds the Linux namespaces that the job's services share. */
+  /**
+   * A file with the container id of the job's main service. It exists only if another container
+   * holds the Linux namespaces that the job's services share.
+   */
   public Path mainId() {
     return path.resolve("service-main");
   }

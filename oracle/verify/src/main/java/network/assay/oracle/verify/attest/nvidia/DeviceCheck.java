@@ -199,7 +199,7 @@ final class DeviceCheck {
         device.arch().orElse("HOPPER, BLACKWELL or LS10"));
   }
 
-  /** Returns the chip model from a certificate's name, such as "GH100" or "LS10" (from "LS_10"). */
+  /** Returns the chip model from a certificate's name, such as GH100, or LS10 for LS_10. */
   static String chip(Cert leaf) {
     String name = leaf.commonName();
     int end = name.indexOf(' ');

@@ -151,7 +151,10 @@ public final class SnpJson {
     put(at + 7, 1, integer(node.get("microcode")));
   }
 
-  /** Writes a firmware version into the binary report. The JSON has it either as one nested object or as three top-level fields. */
+  /**
+   * Writes a firmware version into the binary report. The JSON has it either as one nested object
+   * or as three top-level fields.
+   */
   private void firmware(int at, String name) {
     JsonNode node = members.get(name);
     String[] parts = {"build", "minor", "major"};
