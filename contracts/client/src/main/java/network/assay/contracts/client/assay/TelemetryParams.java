@@ -15,7 +15,7 @@ public record TelemetryParams(long slotS, long hourS, List<DeviceClass> classes)
   private static final long DAY_S = 86_400;
   private static final List<DeviceClass> SHIPPED =
       Stream.of("gpu", "weather", "solar", "vehicle", "measured-bandwidth", "measured-storage")
-          .map(name -> DeviceClasses.builtIn(name).orElseThrow())
+          .map(DeviceClasses::firstVersion)
           .toList();
 
   public TelemetryParams {

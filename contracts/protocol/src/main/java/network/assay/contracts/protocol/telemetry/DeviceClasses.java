@@ -29,8 +29,20 @@ public final class DeviceClasses {
     if (!NAMES.contains(name)) {
       return Optional.empty();
     }
-    try (InputStream in = DeviceClasses.class.getResourceAsStream(name + ".json")) {
-      return Optional.of(DeviceClass.parse(Objects.requireNonNull(in, name).readAllBytes()));
+    return Optional.of(read(name));
+  }
+
+  /**
+   * Returns the version of a shipped class with which a network is deployed. It never changes,
+   * because the contracts' addresses depend on it.
+   */
+  public static DeviceClass firstVersion(String name) {
+    return read(name.equals("solar") ? "solar-1" : name);
+  }
+
+  private static DeviceClass read(String file) {
+    try (InputStream in = DeviceClasses.class.getResourceAsStream(file + ".json")) {
+      return DeviceClass.parse(Objects.requireNonNull(in, file).readAllBytes());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
