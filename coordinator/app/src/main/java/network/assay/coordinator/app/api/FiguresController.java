@@ -198,13 +198,11 @@ public class FiguresController {
 
   /** Builds the Link header for the next page, keeping the current query's filters. */
   static String nextLink(@Nullable String query, String after) {
-    String next =
-        UriComponentsBuilder.newInstance()
-            .query(query)
-            .replaceQueryParam("after", after)
-            .build()
-            .toString();
-    return "<" + next + ">; rel=\"next\"";
+    UriComponentsBuilder next = UriComponentsBuilder.newInstance();
+    if (query != null) {
+      next.query(query);
+    }
+    return "<" + next.replaceQueryParam("after", after).build() + ">; rel=\"next\"";
   }
 
   private static List<String> columns(List<String> first, List<String> last) {

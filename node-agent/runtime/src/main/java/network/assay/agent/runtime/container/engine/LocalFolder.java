@@ -108,9 +108,9 @@ record LocalFolder(Path given, Path saved, int owner, long diskBytes) {
   private Optional<Map<String, UploadedFile>> record(Set<String> compared) throws IOException {
     return UploadedFile.read(recordFile())
         .filter(files ->
-            compared.stream()
-                    .filter(files::containsKey)
-                    .mapToDouble(path -> files.get(path).bytes())
+            files.entrySet().stream()
+                    .filter(file -> compared.contains(file.getKey()))
+                    .mapToDouble(file -> file.getValue().bytes())
                     .sum()
                 <= diskBytes);
   }
