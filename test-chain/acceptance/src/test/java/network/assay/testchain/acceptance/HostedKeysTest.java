@@ -14,7 +14,6 @@ import network.assay.contracts.service.KeyFiles;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.HubModels;
 import network.assay.testchain.devnet.KeyOwner;
-import network.assay.testchain.devnet.KeyOwner.Key;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -60,7 +59,7 @@ class HostedKeysTest {
     return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString()).join();
   }
 
-  private JsonNode served(Key key, String path, String body) {
+  private JsonNode served(KeyOwner.Key key, String path, String body) {
     HttpResponse<String> response = call(key.secret(), path, body);
     assertThat(response.statusCode()).as("%s: %s", path, response.body()).isEqualTo(200);
     return JsonMapper.shared().readTree(response.body());
@@ -78,7 +77,7 @@ class HostedKeysTest {
 
   @Test
   void oneKeyServesEveryApiAndItsWalletPaysExactlyItsReceipts() {
-    Key key = owner.create("app", DOLLAR);
+    KeyOwner.Key key = owner.create("app", DOLLAR);
 
     assertThat(
             served(key, "/v1/chat/completions", CHAT).at("/choices/0/message/content").asString())
@@ -115,7 +114,7 @@ class HostedKeysTest {
 
   @Test
   void whatAKeyCannotDoIsRefusedBeforeAnyPayment() {
-    Key key = owner.create("limited", DOLLAR, 1, List.of(InferenceNetwork.CHAT));
+    KeyOwner.Key key = owner.create("limited", DOLLAR, 1, List.of(InferenceNetwork.CHAT));
     String secret = key.secret();
 
     isRefused(secret, "/v1/chat/completions", CHAT, 402, "left of its $0.000001 a day");
@@ -149,7 +148,7 @@ class HostedKeysTest {
 
   @Test
   void onlyItsWalletRevokesAKeyOrReadsItsReceipts() {
-    Key key = owner.create("mine", DOLLAR);
+    KeyOwner.Key key = owner.create("mine", DOLLAR);
     var other = new KeyOwner(owner.coordinator(), owner.deployment(), devnet.consumer());
 
     assertThatThrownBy(() -> other.revoke(key.account())).hasMessageContaining("wallet must sign");
@@ -160,7 +159,7 @@ class HostedKeysTest {
 
   @Test
   void whatAKeyHoldsAboveTheCapReturnsToItsWallet() {
-    Key key = owner.create("full", 100 * DOLLAR);
+    KeyOwner.Key key = owner.create("full", 100 * DOLLAR);
     assertThat(
             call("", "/v1/faucet", "{'address':'" + key.account() + "','dollarsOnly':true}")
                 .statusCode())

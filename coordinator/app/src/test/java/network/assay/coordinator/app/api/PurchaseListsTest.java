@@ -73,9 +73,9 @@ class PurchaseListsTest {
         """
         {"name": "%s", "kind": "RENTAL", "runs": "%s", "state": "ENDED",
          "price": "10800", "hourly": true, "spent": "180"}
-        """.formatted(name(ended), IMAGE);
-    assertThat(job.path("purchase"))
-        .isEqualTo(ApiJson.MAPPER.readTree(expected));
+        """
+            .formatted(name(ended), IMAGE);
+    assertThat(job.path("purchase")).isEqualTo(ApiJson.MAPPER.readTree(expected));
     assertThat(listed(ended)).isEqualTo(job.path("purchase"));
     assertThat(job.path("state").asString()).isEqualTo("REFUNDED");
   }

@@ -95,6 +95,7 @@ final class TpmBeside {
             return Optional.of(VerifyKey.ofSpki(keys.getFirst()));
           }
         } catch (AttestException e) {
+          // The PEM text holds something other than a key, so try the next attachment.
         }
       }
     }
