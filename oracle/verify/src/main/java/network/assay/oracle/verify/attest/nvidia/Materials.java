@@ -96,11 +96,10 @@ record Materials(
         found.add(answer.raw());
       }
     }
-    for (Item item : collateral.find(Kind.NVIDIA_OCSP, serial)) {
-      if (found.size() < Collateral.CANDIDATES_MAX) {
-        found.add(item.raw());
-      }
-    }
+    // Attachments do not count toward this limit, or they could crowd out a revocation.
+    collateral.find(Kind.NVIDIA_OCSP, serial).stream()
+        .limit(Collateral.CANDIDATES_MAX)
+        .forEach(item -> found.add(item.raw()));
     return found;
   }
 
