@@ -71,7 +71,7 @@ public final class EarIssuer {
 
   /** Whether the claim counts toward the "executables" rating instead of the "hardware" rating. */
   private static boolean isAboutExecutables(Claim claim) {
-    return claim.name().startsWith("measurements") || claim.name().endsWith(".measurements");
+    return claim.name().startsWith("measurement") || claim.name().endsWith(".measurements");
   }
 
   private static int worst(Appraisal appraisal, boolean executables) {

@@ -92,6 +92,17 @@ class EarTest {
 
   /** Other verifiers sign with these; what they sign is read as it stands. */
   @Test
+  void aWrongMeasurementLowersTheRatingOfTheExecutables() {
+    Claims claims = new Claims().check("measurement.mrtd", false, "got", "want");
+    Map<String, Appraisal> parts = Map.of("cpu", Appraisal.of(Family.TDX, claims, Facts.none()));
+
+    Ear ear = EarIssuer.issue(parts, PolicyDocument.commandLineDefault(), "0.1.0", Optional.empty(), AT);
+
+    Map<String, Integer> vector = ear.submods().get("cpu").vector();
+    assertThat(vector.get("executables")).isGreaterThan(vector.get("hardware"));
+  }
+
+  @Test
   void ed25519AndP521AreReadByTheirOwnAlgorithmAlone() {
     Ed25519PrivateKeyParameters secret = new Ed25519PrivateKeyParameters(new byte[32], 0);
     byte[] point = secret.generatePublicKey().getEncoded();
