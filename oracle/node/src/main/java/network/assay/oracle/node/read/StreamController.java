@@ -15,6 +15,8 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Serves {@code GET /v1/stream}: an event when a report is decided, and one when it is mined. */
 @RestController
@@ -155,7 +157,7 @@ public class StreamController {
 
     private boolean places() throws IOException {
       boolean news = false;
-      for (Height height : awaited.stream().limit(AT_ONCE_MAX).toList()) {
+      for (Height height : toCheck(awaited)) {
         Optional<Responses.Place> place = records.placeOf(height.epoch(), height.height());
         if (place.isPresent()) {
           awaited.remove(height);
@@ -174,5 +176,11 @@ public class StreamController {
           SseEmitter.event().name(name).data(Json.write(data), MediaType.APPLICATION_JSON);
       out.send(id.map(event::id).orElse(event));
     }
+  }
+
+  /** Returns the oldest and the newest entries, because some reports never reach the chain. */
+  static <T> List<T> toCheck(Deque<T> awaited) {
+    long newestFrom = Math.max(AT_ONCE_MAX, awaited.size() - AT_ONCE_MAX);
+    return Stream.concat(awaited.stream().limit(AT_ONCE_MAX), awaited.stream().skip(newestFrom)).toList();
   }
 }
