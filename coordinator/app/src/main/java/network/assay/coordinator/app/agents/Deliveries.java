@@ -35,6 +35,17 @@ public final class Deliveries {
 
   /** Processes the changes collected since the last step, and periodically rechecks all agents. */
   public void step() {
+    try {
+      process();
+    } catch (RuntimeException e) {
+      // The collected changes are lost, so the next step reloads everything.
+      missed = true;
+      all = true;
+      throw e;
+    }
+  }
+
+  private void process() {
     for (Long jobId = asked.poll(); jobId != null; jobId = asked.poll()) {
       hub.ask(jobId);
     }

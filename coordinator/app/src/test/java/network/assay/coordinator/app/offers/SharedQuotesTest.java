@@ -26,6 +26,7 @@ import network.assay.coordinator.match.Request;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Quotes of one coordinator in the book of another on the same database. */
 @Tag("integration")
@@ -120,6 +121,22 @@ class SharedQuotesTest {
                 .query((row, _) -> Bytes32.of(row.getBytes(1)))
                 .list());
     assertThat(kept).hasSize(ROOM).doesNotContain(first);
+  }
+
+  @Test
+  void aFailedReloadIsRepeated() {
+    Deliveries deliveries = new Deliveries(other, new AssignmentHub(database));
+    for (int i = 0; i < ROOM; i++) {
+      quote(one, "a", i);
+    }
+    deliveries.listener(() -> {}).onGap();
+    database.run(tx -> tx.sql("ALTER TABLE quotes RENAME TO unreadable").update());
+    assertThatThrownBy(deliveries::step).isInstanceOf(RuntimeException.class);
+    database.run(tx -> tx.sql("ALTER TABLE unreadable RENAME TO quotes").update());
+
+    deliveries.step();
+
+    assertThat(ask(other)).isInstanceOf(NoMatch.class);
   }
 
   @Test
