@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import network.assay.oracle.collateral.CollateralException;
 import network.assay.oracle.collateral.CollateralItem;
+import java.io.UncheckedIOException;
 
 /**
  * An HTTP client for services that may be slow, overloaded or malicious. Responses have size and
@@ -174,8 +175,7 @@ public final class ServiceHttp implements AutoCloseable {
       }
       return new Answer(response.statusCode(), response.headers(), body);
     } catch (IOException e) {
-      throw new CollateralException(
-          "SERVICE_UNREACHABLE", "a truncated response", "a whole answer", e);
+      throw new UncheckedIOException("a truncated response", e);
     }
   }
 

@@ -29,6 +29,7 @@ import org.bouncycastle.asn1.ocsp.OCSPRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** The clients against a server on loopback which answers in the shape of the vendors' services. */
 class ServicesTest {
@@ -183,6 +184,21 @@ class ServicesTest {
     assertThat(waits).hasSize(2);
     assertThat(waits.getFirst()).isBetween(Duration.ofSeconds(6), Duration.ofSeconds(7));
     assertThat(waits.get(1)).isBetween(Duration.ofMillis(300), Duration.ofMillis(400));
+  }
+
+  @Test
+  void aTruncatedResponseIsAskedForAgain() {
+    AtomicInteger requests = new AtomicInteger();
+    server.createContext("/IntelSGXRootCA.der", exchange -> {
+      requests.incrementAndGet();
+      exchange.sendResponseHeaders(200, 100);
+      exchange.getResponseBody().write(1);
+      exchange.getResponseBody().flush();
+      exchange.close();
+    });
+
+    assertThatThrownBy(() -> pcs().rootCrl()).hasMessageContaining("SERVICE_UNREACHABLE");
+    assertThat(requests).hasValue(3);
   }
 
   @Test
