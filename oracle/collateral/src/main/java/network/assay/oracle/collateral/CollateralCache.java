@@ -185,7 +185,7 @@ public final class CollateralCache implements AutoCloseable {
   public synchronized Optional<CollateralItem> read(Entry entry) {
     Path file = folder.resolve(entry.fileName());
     Optional<CollateralItem> item = ItemFile.read(file);
-    if (item.isEmpty() && index.containsKey(entry.fileName())) {
+    if (item.isEmpty() && index.containsKey(entry.fileName()) && !ItemFile.isUnreadable(file)) {
       run("write", () -> locked(() -> forget(entry)));
     }
     return item;

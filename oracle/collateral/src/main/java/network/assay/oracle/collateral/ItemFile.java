@@ -98,6 +98,16 @@ final class ItemFile {
     }
   }
 
+  /** Whether the file exists but cannot be read now, which says nothing about its content. */
+  static boolean isUnreadable(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      int _ = in.read();
+      return false;
+    } catch (IOException _) {
+      return Files.exists(file);
+    }
+  }
+
   /**
    * Reads one item from a stream.
    *

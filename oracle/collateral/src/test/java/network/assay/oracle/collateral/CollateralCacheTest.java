@@ -23,6 +23,20 @@ class CollateralCacheTest {
   @TempDir Path folder;
 
   @Test
+  void anItemThatCannotBeReadForAMomentIsKept() throws Exception {
+    try (CollateralCache cache = open()) {
+      cache.put(Samples.tcb(7, NOW, LATER), NOW);
+      CollateralCache.Entry entry = cache.list().getFirst();
+      Path file = folder.resolve(entry.fileName());
+      Files.delete(file);
+      Files.createDirectory(file);
+
+      assertThat(cache.read(entry)).isEmpty();
+      assertThat(cache.list()).containsExactly(entry);
+    }
+  }
+
+  @Test
   void anItemIsStoredOnceAndReadWholeAfterAReopening() {
     CollateralItem item =
         Samples.tcb(7, NOW, LATER).with("a chain".getBytes(StandardCharsets.UTF_8));
