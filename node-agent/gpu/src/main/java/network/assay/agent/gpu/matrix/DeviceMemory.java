@@ -9,6 +9,8 @@ import java.util.List;
 import network.assay.agent.gpu.matrix.Accelerator.Buffer;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.challenge.MemoryFill;
+import java.util.ArrayList;
+import java.util.function.LongFunction;
 
 /**
  * The GPU memory filled for a challenge, and its Merkle tree. The tree takes additional memory,
@@ -18,20 +20,28 @@ record DeviceMemory(Accelerator card, Buffer labels, DeviceTree tree)
     implements MatrixEngine.FilledMemory {
 
   static DeviceMemory fill(Accelerator card, Bytes32 key, long width) {
-    Buffer labels = card.allocate(MemoryFill.bytes(width));
-    DeviceTree tree;
+    List<Buffer> allocated = new ArrayList<>();
+    LongFunction<Buffer> memory = bytes -> {
+      allocated.add(card.allocate(bytes));
+      return allocated.getLast();
+    };
     try {
-      tree = DeviceTree.of(card, 1, MemoryFill.chunks(width), card::allocate);
+      return fill(card, key, width, memory);
     } catch (EngineException e) {
-      card.release(labels);
+      allocated.forEach(card::release);
       throw e;
     }
-    Buffer words = card.allocate(Bytes32.SIZE);
+  }
+
+  private static DeviceMemory fill(Accelerator card, Bytes32 key, long width, LongFunction<Buffer> memory) {
+    Buffer labels = memory.apply(MemoryFill.bytes(width));
+    long chunks = MemoryFill.chunks(width);
+    DeviceTree tree = DeviceTree.of(card, 1, chunks, memory);
+    Buffer words = memory.apply(Bytes32.SIZE);
     card.write(words, words(key));
     for (int layer = 0; layer < MemoryFill.LAYERS; layer++) {
       card.run("fill_layer", width, words, layer, width, labels);
     }
-    long chunks = MemoryFill.chunks(width);
     card.run("memory_leaves", chunks, labels, chunks, tree.hashes());
     tree.grow(1);
     DeviceMemory filled = new DeviceMemory(card, labels, tree);
