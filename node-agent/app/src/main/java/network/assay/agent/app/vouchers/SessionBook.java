@@ -61,6 +61,10 @@ final class SessionBook {
     }
 
     void learn(RateFacts job) {
+      if (served == 0 && price.signum() > 0) {
+        // After a restart, vouchers that the chain has already paid must buy nothing more.
+        served = job.paid().divide(price).longValue();
+      }
       funded = job.state() == JobState.RUNNING ? job.funded() : BigInteger.ZERO;
       runUntil = job.runUntil();
     }

@@ -133,6 +133,16 @@ class SessionBookTest {
   }
 
   @Test
+  void aRedeemedVoucherBuysNothingAfterARestart() {
+    BigInteger paid = BigInteger.valueOf(2 * PRICE);
+    onChain =
+        new RateFacts(JobState.RUNNING, true, false, 1, ENDS_AT, ENDS_AT + 30, 1, BigInteger.valueOf(FUNDED), paid, BigInteger.ZERO);
+
+    refused("NOT_PAID", () -> pay(2));
+    pay(3);
+  }
+
+  @Test
   void unpaidOrdersEvictNoSessionWithAVoucher() {
     pay(1);
     for (int i = 0; i < SessionBook.SESSIONS_MAX; i++) {
