@@ -3,6 +3,7 @@ package network.assay.coordinator.app.offers;
 import static network.assay.coordinator.app.flow.TestParties.MODEL;
 import static network.assay.coordinator.app.flow.TestParties.offers;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.math.BigInteger;
 import java.util.List;
@@ -26,7 +27,6 @@ import network.assay.coordinator.match.Request;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Quotes of one coordinator in the book of another on the same database. */
 @Tag("integration")

@@ -136,7 +136,17 @@ class SessionBookTest {
   void aRedeemedVoucherBuysNothingAfterARestart() {
     BigInteger paid = BigInteger.valueOf(2 * PRICE);
     onChain =
-        new RateFacts(JobState.RUNNING, true, false, 1, ENDS_AT, ENDS_AT + 30, 1, BigInteger.valueOf(FUNDED), paid, BigInteger.ZERO);
+        new RateFacts(
+            JobState.RUNNING,
+            true,
+            false,
+            1,
+            ENDS_AT,
+            ENDS_AT + 30,
+            1,
+            BigInteger.valueOf(FUNDED),
+            paid,
+            BigInteger.ZERO);
 
     refused("NOT_PAID", () -> pay(2));
     pay(3);

@@ -5,12 +5,12 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongFunction;
 import network.assay.agent.gpu.matrix.Accelerator.Buffer;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.challenge.MemoryFill;
-import java.util.ArrayList;
-import java.util.function.LongFunction;
 
 /**
  * The GPU memory filled for a challenge, and its Merkle tree. The tree takes additional memory,
@@ -21,10 +21,11 @@ record DeviceMemory(Accelerator card, Buffer labels, DeviceTree tree)
 
   static DeviceMemory fill(Accelerator card, Bytes32 key, long width) {
     List<Buffer> allocated = new ArrayList<>();
-    LongFunction<Buffer> memory = bytes -> {
-      allocated.add(card.allocate(bytes));
-      return allocated.getLast();
-    };
+    LongFunction<Buffer> memory =
+        bytes -> {
+          allocated.add(card.allocate(bytes));
+          return allocated.getLast();
+        };
     try {
       return fill(card, key, width, memory);
     } catch (EngineException e) {
@@ -33,7 +34,8 @@ record DeviceMemory(Accelerator card, Buffer labels, DeviceTree tree)
     }
   }
 
-  private static DeviceMemory fill(Accelerator card, Bytes32 key, long width, LongFunction<Buffer> memory) {
+  private static DeviceMemory fill(
+      Accelerator card, Bytes32 key, long width, LongFunction<Buffer> memory) {
     Buffer labels = memory.apply(MemoryFill.bytes(width));
     long chunks = MemoryFill.chunks(width);
     DeviceTree tree = DeviceTree.of(card, 1, chunks, memory);

@@ -2,12 +2,14 @@ package network.assay.agent.gpu.matrix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import java.util.ArrayList;
-import java.lang.reflect.Proxy;
+
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
 import network.assay.contracts.protocol.Bytes32;
+import org.junit.jupiter.api.Test;
+
 class DeviceMemoryTest {
   private final List<Object> held = new ArrayList<>();
 
@@ -33,7 +35,8 @@ class DeviceMemoryTest {
                 new Class<?>[] {Accelerator.class},
                 (_, method, arguments) -> answer(method, arguments));
 
-    assertThatThrownBy(() -> DeviceMemory.fill(card, Bytes32.ZERO, 1 << 12)).hasMessage("The kernel failed.");
+    assertThatThrownBy(() -> DeviceMemory.fill(card, Bytes32.ZERO, 1 << 12))
+        .hasMessage("The kernel failed.");
     assertThat(held).isEmpty();
   }
 }

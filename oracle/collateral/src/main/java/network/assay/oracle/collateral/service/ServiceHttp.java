@@ -2,6 +2,7 @@ package network.assay.oracle.collateral.service;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
@@ -17,7 +18,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import network.assay.oracle.collateral.CollateralException;
 import network.assay.oracle.collateral.CollateralItem;
-import java.io.UncheckedIOException;
 
 /**
  * An HTTP client for services that may be slow, overloaded or malicious. Responses have size and

@@ -21,6 +21,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import network.assay.oracle.collateral.CollateralItem;
 import network.assay.oracle.collateral.Samples;
 import network.assay.oracle.verify.attest.Collateral.Kind;
@@ -29,7 +30,6 @@ import org.bouncycastle.asn1.ocsp.OCSPRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** The clients against a server on loopback which answers in the shape of the vendors' services. */
 class ServicesTest {
@@ -189,13 +189,15 @@ class ServicesTest {
   @Test
   void aTruncatedResponseIsAskedForAgain() {
     AtomicInteger requests = new AtomicInteger();
-    server.createContext("/IntelSGXRootCA.der", exchange -> {
-      requests.incrementAndGet();
-      exchange.sendResponseHeaders(200, 100);
-      exchange.getResponseBody().write(1);
-      exchange.getResponseBody().flush();
-      exchange.close();
-    });
+    server.createContext(
+        "/IntelSGXRootCA.der",
+        exchange -> {
+          requests.incrementAndGet();
+          exchange.sendResponseHeaders(200, 100);
+          exchange.getResponseBody().write(1);
+          exchange.getResponseBody().flush();
+          exchange.close();
+        });
 
     assertThatThrownBy(() -> pcs().rootCrl()).hasMessageContaining("SERVICE_UNREACHABLE");
     assertThat(requests).hasValue(3);

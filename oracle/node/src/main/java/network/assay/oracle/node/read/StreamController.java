@@ -4,9 +4,11 @@ import io.swagger.v3.oas.annotations.Operation;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import network.assay.contracts.service.Json;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
@@ -15,8 +17,6 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
-import java.util.List;
-import java.util.stream.Stream;
 
 /** Serves {@code GET /v1/stream}: an event when a report is decided, and one when it is mined. */
 @RestController
@@ -181,6 +181,7 @@ public class StreamController {
   /** Returns the oldest and the newest entries, because some reports never reach the chain. */
   static <T> List<T> toCheck(Deque<T> awaited) {
     long newestFrom = Math.max(AT_ONCE_MAX, awaited.size() - AT_ONCE_MAX);
-    return Stream.concat(awaited.stream().limit(AT_ONCE_MAX), awaited.stream().skip(newestFrom)).toList();
+    return Stream.concat(awaited.stream().limit(AT_ONCE_MAX), awaited.stream().skip(newestFrom))
+        .toList();
   }
 }

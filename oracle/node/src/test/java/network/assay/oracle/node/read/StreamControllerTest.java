@@ -1,10 +1,12 @@
 package network.assay.oracle.node.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import java.util.List;
+
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
 class StreamControllerTest {
   private static List<Integer> checkedOf(int awaited) {
     return StreamController.toCheck(new ArrayDeque<>(IntStream.range(0, awaited).boxed().toList()));

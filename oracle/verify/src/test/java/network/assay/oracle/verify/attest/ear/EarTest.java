@@ -96,7 +96,8 @@ class EarTest {
     Claims claims = new Claims().check("measurement.mrtd", false, "got", "want");
     Map<String, Appraisal> parts = Map.of("cpu", Appraisal.of(Family.TDX, claims, Facts.none()));
 
-    Ear ear = EarIssuer.issue(parts, PolicyDocument.commandLineDefault(), "0.1.0", Optional.empty(), AT);
+    Ear ear =
+        EarIssuer.issue(parts, PolicyDocument.commandLineDefault(), "0.1.0", Optional.empty(), AT);
 
     Map<String, Integer> vector = ear.submods().get("cpu").vector();
     assertThat(vector.get("executables")).isGreaterThan(vector.get("hardware"));

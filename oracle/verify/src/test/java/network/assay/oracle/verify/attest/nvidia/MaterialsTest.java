@@ -1,13 +1,15 @@
 package network.assay.oracle.verify.attest.nvidia;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import java.util.List;
+
 import java.util.Collections;
-import network.assay.oracle.verify.attest.x509.Cert;
+import java.util.List;
+import network.assay.contracts.protocol.cache.LruCache;
 import network.assay.oracle.verify.attest.Collateral;
 import network.assay.oracle.verify.attest.TrustAnchors;
-import network.assay.contracts.protocol.cache.LruCache;
+import network.assay.oracle.verify.attest.x509.Cert;
+import org.junit.jupiter.api.Test;
+
 class MaterialsTest {
   @Test
   void attachedResponsesDoNotHideThoseOfTheCollateral() {
@@ -21,7 +23,8 @@ class MaterialsTest {
         Collections.nCopies(Collateral.CANDIDATES_MAX, response(serial, new byte[] {1}));
     Collateral stored = Collateral.of(List.of(response(serial, revoked)));
 
-    Materials materials = new Materials(List.of(), List.of(), attached, stored, List.of(), List.of());
+    Materials materials =
+        new Materials(List.of(), List.of(), attached, stored, List.of(), List.of());
 
     assertThat(materials.answers(cert).getLast()).isEqualTo(revoked);
   }
