@@ -24,7 +24,7 @@ final class InputKeyCheck {
   /** The key must remain valid long enough to place the order. */
   private static final long MARGIN_S = 60;
 
-  /** The longest accepted key lifetime, which limits the damage from a stolen key. */
+  /** Limits the damage from a stolen key. An agent's own keys last two hours. */
   private static final long LIFE_MAX_S = 86_400;
 
   /** How far the device's clock may be ahead of ours. */

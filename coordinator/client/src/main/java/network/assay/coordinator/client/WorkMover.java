@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class WorkMover {
   /**
    * How long a device may be disconnected or stalled before its work is ordered again. It is long
-   * enough for an agent to restart and resume its job.
+   * enough for an agent to restart and resume its job, yet the work runs elsewhere within 15 s.
    */
   static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(8);
 

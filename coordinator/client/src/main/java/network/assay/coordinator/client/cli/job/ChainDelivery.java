@@ -51,7 +51,8 @@ final class ChainDelivery {
   }
 
   /**
-   * Sends the delivery transaction. The wallet pays the gas, including that of the callback.
+   * Sends the delivery transaction. The wallet pays at most the order's callback gas plus about
+   * 250,000.
    *
    * @return the transaction's hash
    * @throws ConsumerException NOT_DELIVERED if the job is not FINAL, or the callback would fail
