@@ -37,5 +37,3 @@ CREATE TABLE api_key_days (
   spent   numeric(39) NOT NULL,
   PRIMARY KEY (account, day)
 );
-
-CREATE INDEX inference_sessions_of_consumer ON inference_sessions (consumer) WHERE state IN ('OPENING', 'OPEN', 'ENDING');

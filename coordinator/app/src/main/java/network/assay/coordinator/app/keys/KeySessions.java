@@ -19,6 +19,7 @@ import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.Leases;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import network.assay.coordinator.app.store.Lease;
 
 /**
  * The sessions of keys. Only the process that opened one has its signing key. That process is named
@@ -28,8 +29,10 @@ final class KeySessions {
   private static final Logger LOG = LoggerFactory.getLogger(KeySessions.class);
   private static final String LEASE = "keys ";
 
-  /** After a restart, agents reconnect within this time, and can then sign their totals at once. */
   private static final Duration LEASE_TERM = Duration.ofSeconds(45);
+
+  /** After a restart, agents reconnect within this time, and can then sign their totals at once. */
+  private static final Duration RECONNECT_TIME = Duration.ofSeconds(45);
 
   private static final int ORPHANS_AT_ONCE = 1_000;
 
@@ -50,7 +53,9 @@ final class KeySessions {
   }
 
   private final long salt = new SecureRandom().nextLong(Long.MAX_VALUE);
+  private final long startedNs = System.nanoTime();
   private final Database database;
+  private final Lease lease;
   private final InferenceModule inference;
   private final KeyAccounts accounts;
 
@@ -58,18 +63,17 @@ final class KeySessions {
     this.database = database;
     this.inference = inference;
     this.accounts = accounts;
-    renewLease();
+    String name = LEASE + HexFormat.of().toHexDigits(salt);
+    this.lease = new Lease(database, name, name, LEASE_TERM);
+    lease.renew();
   }
 
   long salt() {
     return salt;
   }
 
-  void renewLease() {
-    String name = LEASE + HexFormat.of().toHexDigits(salt);
-    database.run(tx -> {
-      var _ = Leases.take(tx, name, name, LEASE_TERM);
-    });
+  Lease lease() {
+    return lease;
   }
 
   /** What the key's sessions have not spent or refunded yet. */
@@ -83,6 +87,9 @@ final class KeySessions {
 
   /** Ends the sessions whose process has stopped. */
   void endOrphans() {
+    if (System.nanoTime() - startedNs < RECONNECT_TIME.toNanos()) {
+      return;
+    }
     database.run(tx -> Leases.deleteExpired(tx, LEASE));
     KeyRows keys = new KeyRows(database.jdbc());
     String orphans =

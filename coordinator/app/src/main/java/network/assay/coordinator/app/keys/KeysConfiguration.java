@@ -24,6 +24,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.web.servlet.function.RouterFunction;
 import org.springframework.web.servlet.function.ServerResponse;
+import org.springframework.beans.factory.DisposableBean;
 
 /** Hosted keys. Those that exist work, and can be revoked, even without the section apiKeys. */
 @Configuration(proxyBeanMethods = false)
@@ -49,6 +50,12 @@ public class KeysConfiguration {
         settings.config(), database, chain, inference, prepayments, accounts, sessions, clock);
   }
 
+  /** Releases the lease at shutdown. A bean of its type would compete with the leader's. */
+  @Bean
+  DisposableBean keyLeaseRelease(HostedKeys keys) {
+    return keys.sessions().lease()::close;
+  }
+
   @Bean
   KeyClients keyClients(HostedKeys keys, InferenceController routes) {
     return new KeyClients(keys, routes);
@@ -67,7 +74,7 @@ public class KeysConfiguration {
         "key clients",
         Duration.ofSeconds(5),
         () -> {
-          keys.sessions().renewLease();
+          keys.sessions().lease().renew();
           clients.dropIdle();
         });
   }
