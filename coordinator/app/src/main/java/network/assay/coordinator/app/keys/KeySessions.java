@@ -16,10 +16,10 @@ import network.assay.contracts.protocol.inference.SessionClose;
 import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.inference.StoredSession;
 import network.assay.coordinator.app.store.Database;
+import network.assay.coordinator.app.store.Lease;
 import network.assay.coordinator.app.store.Leases;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import network.assay.coordinator.app.store.Lease;
 
 /**
  * The sessions of keys. Only the process that opened one has its signing key. That process is named

@@ -17,6 +17,7 @@ import network.assay.coordinator.app.scheduling.PeriodicTask;
 import network.assay.coordinator.app.scheduling.PeriodicTasks;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.Lease;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -24,7 +25,6 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.web.servlet.function.RouterFunction;
 import org.springframework.web.servlet.function.ServerResponse;
-import org.springframework.beans.factory.DisposableBean;
 
 /** Hosted keys. Those that exist work, and can be revoked, even without the section apiKeys. */
 @Configuration(proxyBeanMethods = false)
