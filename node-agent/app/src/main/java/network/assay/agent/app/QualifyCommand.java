@@ -31,7 +31,7 @@ import tools.jackson.databind.node.ObjectNode;
     name = "qualify",
     mixinStandardHelpOptions = true,
     description =
-        "Audit this machine's chat engine as the oracles would, without a chain or stake.",
+        "Audit this machine's chat engine as the oracles would, without a chain or stake. Start with assay agent check.",
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:The engine qualifies.",

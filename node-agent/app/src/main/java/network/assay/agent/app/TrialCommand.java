@@ -56,7 +56,7 @@ import tools.jackson.databind.json.JsonMapper;
     name = "trial",
     mixinStandardHelpOptions = true,
     description = {
-      "Have the real committee audit three answers of this machine's chat engine, without a penalty.",
+      "Have the real committee audit three answers of this machine's chat engine, without a penalty. Start with assay agent check.",
       "It costs only the gas of two transactions, and sells nothing. The model's entry in the configuration, if any, supplies the engine's options."
     },
     exitCodeListHeading = "%nExit codes:%n",

@@ -34,7 +34,8 @@ import picocli.CommandLine.Spec;
 /** Runs one container locally, exactly as a job would run, and prints the outcome. */
 @Command(
     name = "try",
-    description = "Run a container locally as a job would run, without a network or payment.",
+    description =
+        "Run a container locally as a job would run, without a network or payment. Start with assay agent check.",
     mixinStandardHelpOptions = true)
 final class TryCommand implements Callable<Integer> {
   private static final int FAILED = 4;

@@ -122,6 +122,18 @@ class HelpTest {
             "\nContainer:\n", "--image", "\nHardware and providers:\n", "--gpus", COMMON_HEADING);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "assay job withdraw, assay wallet recover",
+    "assay stake withdraw, assay wallet withdraw",
+    "assay agent qualify, assay agent check",
+    "assay agent trial, assay agent check",
+    "assay agent try, assay agent check"
+  })
+  void aCommandThatOverlapsAnotherNamesTheOneToUse(String command, String preferred) {
+    assertThat(help(command).replaceAll("\\s+", " ")).contains(preferred);
+  }
+
   private static String help(String command) {
     return commands.get(command).getUsageMessage(Ansi.OFF);
   }

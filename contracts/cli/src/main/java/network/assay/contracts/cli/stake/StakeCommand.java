@@ -100,7 +100,8 @@ public final class StakeCommand {
 
   @Command(
       name = "withdraw",
-      description = "Move unbonded stake and your other vault credit to a wallet.")
+      description =
+          "Move unbonded stake and your other vault credit to a wallet. For credit alone, use assay wallet withdraw.")
   void withdraw(
       @Mixin WalletOptions options,
       @Mixin RecipientOption to,

@@ -76,6 +76,7 @@ class KeyWeekTest {
       start(started);
       account = Address.fromHex(owner.list().path("nextAccount").asString());
       secret = browser("create").path("secret").asString();
+      aSealedOnlyModelNamesTheProxy();
       livesForAWeek();
       coordinator.run("coordinator backup --config coordinator.json ../backup.zip");
       runsEmptyAndIsRefilled();
@@ -94,14 +95,9 @@ class KeyWeekTest {
     coordinator = network.coordinator().process();
     machines.add(coordinator);
     AssayContracts contracts = network.team().contracts();
-    network
-        .team()
-        .list(
-            new ModelCatalog(contracts)
-                .find(WordCheckpoint.NAME)
-                .orElseThrow()
-                .manifest()
-                .named(SECOND));
+    var manifest = new ModelCatalog(contracts).find(WordCheckpoint.NAME).orElseThrow().manifest();
+    network.team().list(manifest.named(SECOND));
+    network.team().list(manifest.sealedOnly().named(SECOND + "-sealed"));
     for (OracleRole oracle : network.oracles()) {
       machines.add(oracle.process());
       oracle
@@ -129,6 +125,13 @@ class KeyWeekTest {
   private static JsonNode renamed(JsonNode config) {
     return JsonMapper.shared()
         .readTree(config.toString().replace('"' + WordCheckpoint.NAME + '"', '"' + SECOND + '"'));
+  }
+
+  private void aSealedOnlyModelNamesTheProxy() {
+    HttpResponse<String> response = longChat(secret, SECOND + "-sealed");
+    assertThat(response.body()).contains("SEALED_ONLY", "assay proxy --sealed");
+    assertThat(response.statusCode()).isEqualTo(400);
+    assertThat(owner.receipts(account)).isEmpty();
   }
 
   private void livesForAWeek() throws IOException {
@@ -300,11 +303,12 @@ class KeyWeekTest {
 
   /** Costs about three cents. */
   private HttpResponse<String> longChat(String key) {
+    return longChat(key, WordCheckpoint.NAME);
+  }
+
+  private HttpResponse<String> longChat(String key, String model) {
     ObjectNode body =
-        JsonMapper.shared()
-            .createObjectNode()
-            .put("model", WordCheckpoint.NAME)
-            .put("max_tokens", 16);
+        JsonMapper.shared().createObjectNode().put("model", model).put("max_tokens", 16);
     body.putArray("messages")
         .addObject()
         .put("role", "user")

@@ -27,7 +27,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Show your credit in the vault, such as refunds.",
-      "With --on-chain, withdraw all of it. Your wallet pays the gas, or the coordinator if you have no ETH."
+      "With --on-chain, withdraw all of it. Your wallet pays the gas, or the coordinator if you have no ETH.",
+      "Prefer assay wallet recover, which also collects everything else that is due."
     })
 final class WithdrawCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();

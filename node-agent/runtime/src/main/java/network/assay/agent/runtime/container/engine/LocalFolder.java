@@ -106,13 +106,20 @@ record LocalFolder(Path given, Path saved, int owner, long diskBytes) {
 
   /** A forged record could have this host hash terabytes of sparse files. */
   private Optional<Map<String, UploadedFile>> record(Set<String> compared) throws IOException {
-    return UploadedFile.read(recordFile())
-        .filter(files ->
-            files.entrySet().stream()
-                    .filter(file -> compared.contains(file.getKey()))
-                    .mapToDouble(file -> file.getValue().bytes())
-                    .sum()
-                <= diskBytes);
+    return UploadedFile.read(recordFile()).filter(files -> fitsDisk(files, compared));
+  }
+
+  private boolean fitsDisk(Map<String, UploadedFile> files, Set<String> compared) {
+    long leftBytes = diskBytes;
+    for (var file : files.entrySet()) {
+      if (compared.contains(file.getKey())) {
+        leftBytes -= file.getValue().bytes();
+      }
+      if (leftBytes < 0) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private List<String> changedByMachine(List<String> paths, Map<String, UploadedFile> uploaded)
