@@ -122,6 +122,16 @@ class HelpTest {
             "\nContainer:\n", "--image", "\nHardware and providers:\n", "--gpus", COMMON_HEADING);
   }
 
+  @Test
+  void noCommandListsMoreThanSixteenOptionsUnderOneHeading() {
+    assertThat(commands.keySet())
+        .allSatisfy(name ->
+            assertThat(help(name).split("(?m)^[A-Z][^\\n]*:$", -1))
+                .as(name)
+                .allSatisfy(section ->
+                    assertThat(Markdown.matches(OPTION_ROW, section)).hasSizeLessThanOrEqualTo(16)));
+  }
+
   @ParameterizedTest
   @CsvSource({
     "assay job withdraw, assay wallet recover",

@@ -71,6 +71,9 @@ public final class ProxyCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ClientOptions options = new ClientOptions();
   @Mixin private AttestationOptions attestation = new AttestationOptions();
+  @Mixin private AccessOptions clients = new AccessOptions();
+  @Mixin private ReceiptOptions receipts = new ReceiptOptions();
+  @Mixin private LoadOptions load = new LoadOptions();
 
   @Option(
       names = "--port",
@@ -78,27 +81,6 @@ public final class ProxyCommand implements Callable<Integer> {
       defaultValue = "8484",
       description = "Port, or 0 for any free port. Default: ${DEFAULT-VALUE}.")
   private int port;
-
-  @Option(
-      names = "--listen",
-      paramLabel = "ADDRESS",
-      description =
-          "IP address to listen on, such as 0.0.0.0. Needs an API key. Default: ${DEFAULT-VALUE}.")
-  private String listen = "127.0.0.1";
-
-  @Option(
-      names = "--allow-origin",
-      paramLabel = "ORIGIN",
-      split = ",",
-      description = "Web origin that may call the proxy, or * for any. Needs an API key.")
-  private Set<String> origins = new HashSet<>();
-
-  @Option(
-      names = "--api-key-file",
-      paramLabel = "FILE",
-      description =
-          "File with the API key that clients must send (or the key in $ASSAY_PROXY_API_KEY).")
-  private @Nullable Path apiKeyFile;
 
   @Option(
       names = "--budget",
@@ -138,52 +120,9 @@ public final class ProxyCommand implements Callable<Integer> {
   @Mixin private RpcOption rpc = new RpcOption();
 
   @Option(
-      names = "--data",
-      paramLabel = "FOLDER",
-      defaultValue = ".assay/proxy",
-      description = "Folder for receipts and open sessions. Default: ${DEFAULT-VALUE}.")
-  private Path data = Path.of("");
-
-  @Option(
-      names = "--keep-receipts",
-      paramLabel = "DAYS",
-      description = "Delete receipts after this many days. Default: keep all.")
-  private Optional<Integer> keepDays = Optional.empty();
-
-  @Option(
-      names = "--max-text",
-      paramLabel = "MB",
-      description =
-          "Size of the stored prompts and answers. The oldest go, and their receipts stay. Default: keep all.")
-  private Optional<Integer> textMb = Optional.empty();
-
-  @Option(
-      names = "--no-prompts",
-      description = "Keep prompts and answers out of the stored receipts.")
-  private boolean noPrompts;
-
-  @Option(
       names = "--private-images",
       description = "Also fetch image URLs that lead to this machine or its private network.")
   private boolean privateImages;
-
-  @Option(
-      names = "--queue",
-      paramLabel = "N",
-      description = "Requests that may wait while every device is full. Default: ${DEFAULT-VALUE}.")
-  private int queue = 1_024;
-
-  @Option(
-      names = "--max-requests",
-      paramLabel = "N",
-      description = "Open requests, waiting or not. Default: ${DEFAULT-VALUE}.")
-  private int requestsMax = 4_096;
-
-  @Option(
-      names = "--max-buffered",
-      paramLabel = "MB",
-      description = "Size of the bodies of all open requests. Default: ${DEFAULT-VALUE}.")
-  private int bufferedMb = 64;
 
   /** Other servers take a model, so its absence here needs an explanation. */
   @Option(names = "--model", hidden = true)
@@ -202,7 +141,7 @@ public final class ProxyCommand implements Callable<Integer> {
     var stopped = new CountDownLatch(1);
     Optional<String> apiKey = apiKey();
     if (options.namesNetwork()) {
-      options.index().add(WalletIndex.Kind.PROXIES, data);
+      options.index().add(WalletIndex.Kind.PROXIES, receipts.data);
       mentionKeysElsewhere();
     }
     ProxyAccess access = access(apiKey);
@@ -213,7 +152,7 @@ public final class ProxyCommand implements Callable<Integer> {
         ProxyServer server = ProxyServer.start(client, port, audit, access)) {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(stopRequested, stopped)));
       announce(
-          server, client, endpoints != null, apiKey.isPresent() || new NamedKeys(data).areInUse());
+          server, client, endpoints != null, apiKey.isPresent() || new NamedKeys(receipts.data).areInUse());
       if (sealed) {
         spec.commandLine()
             .getErr()
@@ -236,7 +175,7 @@ public final class ProxyCommand implements Callable<Integer> {
     } catch (BindException e) {
       throw new ConsumerException(
           "PORT_IN_USE",
-          "Port " + port + " is not available on " + listen + ". Choose another with --port.",
+          "Port " + port + " is not available on " + clients.listen + ". Choose another with --port.",
           e);
     } catch (IOException | IllegalArgumentException e) {
       throw new ConsumerException("CANNOT_START", String.valueOf(e.getMessage()), e);
@@ -249,7 +188,7 @@ public final class ProxyCommand implements Callable<Integer> {
   }
 
   private void mentionKeysElsewhere() {
-    if (new NamedKeys(data).areInUse()) {
+    if (new NamedKeys(receipts.data).areInUse()) {
       return;
     }
     for (Path other : options.index().folders(WalletIndex.Kind.PROXIES)) {
@@ -265,7 +204,7 @@ public final class ProxyCommand implements Callable<Integer> {
 
   private void warnOfLargeKeys() throws IOException {
     BigInteger total = BigInteger.valueOf(baseUnits("--budget", budget));
-    if (new NamedKeys(data)
+    if (new NamedKeys(receipts.data)
         .all().stream().anyMatch(key -> !key.revoked() && key.limit().compareTo(total) > 0)) {
       spec.commandLine()
           .getErr()
@@ -276,10 +215,10 @@ public final class ProxyCommand implements Callable<Integer> {
   }
 
   private Optional<String> apiKey() {
-    if (apiKeyFile == null) {
+    if (clients.apiKeyFile == null) {
       return CacheFiles.variable(System.getenv(), "ASSAY_PROXY_API_KEY");
     }
-    try (InputStream in = Files.newInputStream(apiKeyFile)) {
+    try (InputStream in = Files.newInputStream(clients.apiKeyFile)) {
       return Optional.of(new String(SavedFile.content(in.readNBytes(4096)), UTF_8).strip());
     } catch (IOException e) {
       throw new ConsumerException("CANNOT_START", "The API key cannot be read: " + e, e);
@@ -289,10 +228,10 @@ public final class ProxyCommand implements Callable<Integer> {
   private ProxyAccess access(Optional<String> apiKey) {
     try {
       return new ProxyAccess(
-          InetAddress.ofLiteral(listen.equals("localhost") ? "127.0.0.1" : listen),
-          origins,
+          InetAddress.ofLiteral(clients.listen.equals("localhost") ? "127.0.0.1" : clients.listen),
+          clients.origins,
           apiKey,
-          new NamedKeys(data).areInUse());
+          new NamedKeys(receipts.data).areInUse());
     } catch (IllegalArgumentException e) {
       throw new CommandLine.ParameterException(
           spec.commandLine(), String.valueOf(e.getMessage()), e);
@@ -319,7 +258,7 @@ public final class ProxyCommand implements Callable<Integer> {
           spec.commandLine(), "--attestation-policy has no effect without --sealed.");
     }
     InferenceClient.Builder settings =
-        InferenceClient.builder(options.coordinator(), book, options.signer(), data)
+        InferenceClient.builder(options.coordinator(), book, options.signer(), receipts.data)
             .budget(BigInteger.valueOf(baseUnits("--budget", budget)))
             .priceMax(priceMax == null ? Long.MAX_VALUE : baseUnits("--max-price", priceMax))
             .tier(
@@ -332,14 +271,14 @@ public final class ProxyCommand implements Callable<Integer> {
         .restartWait(RESTART_WAIT)
         .prepayingGas(options.gasConsent())
         .privateImages(privateImages)
-        .receiptText(!noPrompts)
-        .queue(within("--queue", queue, 0, 1_000_000))
+        .receiptText(!receipts.noPrompts)
+        .queue(within("--queue", load.queue, 0, 1_000_000))
         .serverLimits(
-            within("--max-requests", requestsMax, 1, 1_000_000),
-            1_000_000 * within("--max-buffered", bufferedMb, 3, 2_000));
+            within("--max-requests", load.requestsMax, 1, 1_000_000),
+            1_000_000 * within("--max-buffered", load.bufferedMb, 3, 2_000));
     idleTimeout.ifPresent(text -> settings.idleTimeout(idleTime(text)));
-    textMb.ifPresent(mb -> settings.textMax(1_000_000L * within("--max-text", mb, 1, 1_000_000)));
-    keepDays.ifPresent(
+    receipts.textMb.ifPresent(mb -> settings.textMax(1_000_000L * within("--max-text", mb, 1, 1_000_000)));
+    receipts.keepDays.ifPresent(
         days -> settings.keepReceipts(Duration.ofDays(within("--keep-receipts", days, 1, 36_500))));
     return sealed ? settings.sealed(attestation.rules().apply(book.chainId())) : settings;
   }
