@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import network.assay.testchain.fixtures.TestInputs;
 import tools.jackson.databind.JsonNode;
+import java.time.Duration;
 
 /** What a Compose file declares as lasting outlives its machine. */
 final class LastingDataStories {
@@ -172,6 +173,36 @@ final class LastingDataStories {
     assertThat(curl(address + "/data/seed").output()).isEqualTo("edited");
     market.assay("serve stop ed").succeeded();
     assertThat(market.restic("ed@service", "ls latest")).containsPattern("state.*/starts");
+  }
+
+  /** The update adds a file with which no revision starts, and edits another. */
+  static void ofAFailedUpdate() throws IOException {
+    Path project = Files.createDirectories(folder.resolve("rollback/conf")).getParent();
+    Files.writeString(project.resolve("conf/index.html"), "first");
+    Path file =
+        Files.writeString(
+            project.resolve("compose.yaml"),
+            """
+            services:
+              web:
+                image: busybox:stable
+                ports: ["8000:8000"]
+                volumes: ["./conf:/srv"]
+                command: [sh, -c, "date >>/srv/starts; test ! -e /srv/bad.conf && exec httpd -f -p 8000 -h /srv"]
+            """);
+    JsonNode service =
+        serve("back", options(image("busybox", "/bin/sh"), file.toString(), "--public"));
+    String address = service.path("address").asString();
+
+    Files.writeString(project.resolve("conf/index.html"), "second");
+    Files.writeString(project.resolve("conf/bad.conf"), "broken");
+    assertThat(market.assay("serve update back", file.toString()).notes())
+        .contains("The update failed");
+
+    await("the earlier revision", 3)
+        .untilAsserted(() -> assertThat(curl(address + "/index.html").output()).isEqualTo("first"));
+    assertThat(curl(address + "/starts").output().lines()).hasSizeGreaterThan(2);
+    market.assay("serve stop back").succeeded();
   }
 
   /**

@@ -161,6 +161,11 @@ class ServeTest extends ServiceNetwork {
   }
 
   @Test
+  void aRollbackRemovesTheFileThatBrokeTheUpdate() throws Exception {
+    LastingDataStories.ofAFailedUpdate();
+  }
+
+  @Test
   void aServiceRunsWithoutAVolumeIfItsOwnerWantsNone() {
     LastingDataStories.ofAServiceWithoutAVolume("none", "nothing is saved", "--no-volume");
   }

@@ -40,6 +40,12 @@ public record ServiceTerms(
   /** Changes when the owner starts an ended service again. Release 0.5.0 does not set it. */
   public static final String START_VARIABLE = "ASSAY_SERVICE_START";
 
+  /** The id of the revision that an order runs. Set only beside {@link #FALLBACK_VARIABLE}. */
+  public static final String REVISION_VARIABLE = "ASSAY_SERVICE_REVISION";
+
+  /** The id of the last healthy revision of a service with a volume. */
+  public static final String FALLBACK_VARIABLE = "ASSAY_SERVICE_FALLBACK";
+
   private static final String NAME_VARIABLE = "ASSAY_SERVICE";
   private static final String PORT_VARIABLE = "ASSAY_SERVICE_PORT";
   private static final String HEALTH_VARIABLE = "ASSAY_SERVICE_HEALTH";

@@ -105,10 +105,20 @@ public record Revision(
 
   /** The same for one start of the service. One that release 0.5.0 made has no id. */
   Revision withStart(String startId) {
-    if (startId.isEmpty()) {
+    return startId.isEmpty() ? this : with(Map.of(ServiceTerms.START_VARIABLE, startId));
+  }
+
+  /** Names the last healthy revision, so that agents can remove the files of a failed update. */
+  Revision withFallback(String goodId) {
+    if (volume.isEmpty() || goodId.isEmpty()) {
       return this;
     }
-    List<Form> marked = machine(Map.of(ServiceTerms.START_VARIABLE, startId)).forms();
+    return with(
+        Map.of(ServiceTerms.REVISION_VARIABLE, id, ServiceTerms.FALLBACK_VARIABLE, goodId));
+  }
+
+  private Revision with(Map<String, String> variables) {
+    List<Form> marked = machine(variables).forms();
     return new Revision(id, token, volume, terms, marked, input, large, arguments);
   }
 

@@ -19,16 +19,33 @@ import java.util.stream.Stream;
 import network.assay.agent.runtime.container.host.Disk;
 import network.assay.agent.runtime.files.Utf8Paths;
 import network.assay.contracts.support.UploadedFile;
+import java.util.TreeSet;
 
 /**
  * Copies a consumer's edits into a folder of its volume, before any program runs. A restored
  * snapshot may be hostile, so no link in it is followed.
- *
- * @param given the files that came with the order
- * @param saved the folder in the volume
- * @param owner of the files that it creates
  */
-record LocalFolder(Path given, Path saved, int owner, long diskBytes) {
+final class LocalFolder {
+  private final Path given;
+  private final Path saved;
+  private final int owner;
+  private final long diskBytes;
+  private final Map<String, UploadedFile> created = new TreeMap<>();
+
+  /**
+   * Pairs a local folder with its copy in the volume.
+   *
+   * @param given the files that came with the order
+   * @param saved the folder in the volume
+   * @param owner of the files that it creates
+   */
+  LocalFolder(Path given, Path saved, int owner, long diskBytes) {
+    this.given = given;
+    this.saved = saved;
+    this.owner = owner;
+    this.diskBytes = diskBytes;
+  }
+
   /** What became of the edits. */
   enum Outcome {
     COPIED,
@@ -81,6 +98,29 @@ record LocalFolder(Path given, Path saved, int owner, long diskBytes) {
     return Outcome.COPIED;
   }
 
+  /** The files that were copied and did not exist in the volume before. */
+  Map<String, UploadedFile> created() {
+    return created;
+  }
+
+  /** Deletes and returns those uploads that the order lacks, unless a machine has changed them. */
+  Set<String> withdraw(Set<String> paths) throws IOException {
+    Map<String, UploadedFile> uploaded = new TreeMap<>(record(paths).orElse(Map.of()));
+    Set<String> deleted = new TreeSet<>();
+    for (String path : paths) {
+      UploadedFile last = uploaded.get(path);
+      boolean isWanted = Files.isRegularFile(given.resolve(Utf8Paths.of(path)));
+      if (last != null && !isWanted && !isBlocked(path) && last.isAt(inVolume(path))) {
+        Files.delete(inVolume(path));
+        deleted.add(path);
+      }
+    }
+    if (uploaded.keySet().removeAll(deleted)) {
+      writeRecord(recordFile(), uploaded);
+    }
+    return deleted;
+  }
+
   private Map<String, UploadedFile> local() throws IOException {
     Map<String, UploadedFile> files = new TreeMap<>();
     if (Files.isDirectory(given)) {
@@ -99,9 +139,13 @@ record LocalFolder(Path given, Path saved, int owner, long diskBytes) {
     }
   }
 
-  /** A mount's name never starts with a dot, so no program sees this file. */
+  /** A mount's name never starts with a dot, so no program sees a file whose prefix does. */
+  Path sibling(String prefix) {
+    return saved.resolveSibling(prefix + saved.getFileName());
+  }
+
   private Path recordFile() {
-    return saved.resolveSibling(".uploads." + saved.getFileName());
+    return sibling(".uploads.");
   }
 
   /** A forged record could have this host hash terabytes of sparse files. */
@@ -149,16 +193,20 @@ record LocalFolder(Path given, Path saved, int owner, long diskBytes) {
 
   private void copy(Collection<String> paths, Map<String, UploadedFile> record) throws IOException {
     for (String path : paths) {
-      copyFile(path);
+      copyFile(path, Objects.requireNonNull(record.get(path)));
     }
-    if (!Files.isDirectory(recordFile(), NOFOLLOW_LINKS)) {
-      UploadedFile.write(recordFile(), record);
-      Disk.own(recordFile(), owner, "rw-r--r--");
+    writeRecord(recordFile(), record);
+  }
+
+  void writeRecord(Path file, Map<String, UploadedFile> files) throws IOException {
+    if (!Files.isDirectory(file, NOFOLLOW_LINKS)) {
+      UploadedFile.write(file, files);
+      Disk.own(file, owner, "rw-r--r--");
     }
   }
 
   /** A replaced file keeps its owner and mode. MySQL ignores a file that anybody may change. */
-  private void copyFile(String path) throws IOException {
+  private void copyFile(String path, UploadedFile content) throws IOException {
     Path file = inVolume(path);
     createFolder(Objects.requireNonNull(file.getParent()));
     boolean isNew = Files.notExists(file, NOFOLLOW_LINKS);
@@ -167,6 +215,7 @@ record LocalFolder(Path given, Path saved, int owner, long diskBytes) {
     }
     if (isNew) {
       Disk.own(file, owner, "rwxr-xr-x");
+      created.put(path, content);
     }
   }
 

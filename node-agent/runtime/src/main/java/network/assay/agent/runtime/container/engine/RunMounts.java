@@ -89,8 +89,7 @@ public final class RunMounts {
       }
       // A local folder without files is a plain volume. Its record lets later files arrive.
       boolean isEmptyFolder =
-          isNew
-              && mount.source() == ContainerSetup.Source.VOLUME
+          mount.source() == ContainerSetup.Source.VOLUME
               && mount.name().startsWith(RentalTerms.FOLDER_PREFIX);
       if ((mount.source() == ContainerSetup.Source.FOLDER || isEmptyFolder)
           && filled.add(mount.name())
@@ -127,10 +126,12 @@ public final class RunMounts {
             source(folder, mount),
             ContainerUser.OWNER + userOf(mount, spec.options().setup()),
             spec.limits().diskBytes());
+    AddedFiles added = AddedFiles.of(local, spec.env());
     try {
       if (isNew) {
         local.seed();
       } else {
+        added.withdraw();
         String overwritten = spec.env().getOrDefault(ContainerRules.OVERWRITE, "");
         boolean overwrites = List.of(overwritten.split(",", -1)).contains(mount.name());
         List<String> obstacles = new ArrayList<>();
@@ -140,6 +141,7 @@ public final class RunMounts {
           report(folder, mount, outcome, obstacles);
         }
       }
+      added.recordCreated();
       return true;
     } catch (IOException _) {
       return false;

@@ -12,6 +12,10 @@ import network.assay.agent.runtime.container.engine.LocalFolder.Outcome;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import java.util.Map;
+import java.util.HashMap;
+import network.assay.contracts.support.UploadedFile;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 
 class LocalFolderTest {
   @TempDir Path root;
@@ -51,6 +55,74 @@ class LocalFolderTest {
     assertThat(saved.resolve("new/deep/tool.py")).hasContent("tool");
     assertThat(saved.resolve("lib/état = 1.db")).hasContent("rows");
     assertThat(saved.resolve("model.bin")).hasContent("weights");
+  }
+
+  /** Starts a machine of a service, as {@link RunMounts} does. */
+  private void start(String revision, String fallback) throws IOException {
+    folder = new LocalFolder(given, saved, (int) Files.getAttribute(root, "unix:uid"), 1 << 20);
+    AddedFiles added =
+        AddedFiles.of(
+            folder,
+            Map.of(
+                ServiceTerms.REVISION_VARIABLE, revision, ServiceTerms.FALLBACK_VARIABLE, fallback));
+    added.withdraw();
+    assertThat(folder.update(false, obstacles::add)).isEqualTo(Outcome.COPIED);
+    added.recordCreated();
+  }
+
+  @Test
+  void aRollbackRemovesWhatFailedUpdatesAddedUnlessTheProgramChangedIt() throws IOException {
+    write(given, "conf/bad.conf", "broken");
+    write(given, "queue.db", "empty");
+    start("second", "first");
+    write(saved, "queue.db", "rows");
+    write(given, "conf/bad.conf", "still broken");
+    start("third", "first");
+    Files.delete(given.resolve("conf/bad.conf"));
+    Files.delete(given.resolve("queue.db"));
+
+    start("first", "first");
+
+    assertThat(saved.resolve("conf")).isEmptyDirectory();
+    assertThat(saved.resolve("queue.db")).hasContent("rows");
+    assertThat(saved.resolve("train.sh")).hasContent("first");
+
+    write(given, "conf/bad.conf", "still broken");
+    start("fourth", "first");
+    assertThat(saved.resolve("conf/bad.conf")).hasContent("still broken");
+  }
+
+  @Test
+  void aRollbackKeepsWhatAHealthyRevisionAddedAlthoughItsOwnerDeletedTheLocalFile()
+      throws IOException {
+    write(given, "model.bin", "weights");
+    start("second", "first");
+    Files.delete(given.resolve("model.bin"));
+    start("third", "second");
+    start("fourth", "third");
+
+    start("third", "third");
+
+    assertThat(saved.resolve("model.bin")).hasContent("weights");
+  }
+
+  @Test
+  void aForgedListOfAddedFilesDeletesNothingOutsideTheFolder() throws IOException {
+    write(root, "host/key", "secret");
+    Files.createSymbolicLink(saved.resolve("link"), root.resolve("host"));
+    UploadedFile key = UploadedFile.of(root.resolve("host/key"));
+    Map<String, UploadedFile> uploads = new HashMap<>();
+    Map<String, UploadedFile> added = new HashMap<>();
+    for (String path : List.of("../../host/key", root + "/host/key", "link/key", "a\0b")) {
+      uploads.put(path, key);
+      added.put("first/" + path, key);
+    }
+    UploadedFile.write(folder.sibling(".uploads."), uploads);
+    UploadedFile.write(folder.sibling(".added."), added);
+
+    start("first", "first");
+
+    assertThat(root.resolve("host/key")).hasContent("secret");
   }
 
   @Test
