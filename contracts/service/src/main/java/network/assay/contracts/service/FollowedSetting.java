@@ -18,7 +18,7 @@ public final class FollowedSetting<T> {
   private final Consumer<T> taker;
 
   private volatile T taken;
-  private volatile String trouble = "";
+  private volatile String lastError = "";
 
   /**
    * Creates the setting. The caller must call {@link #refresh} periodically.
@@ -42,19 +42,19 @@ public final class FollowedSetting<T> {
         taken = now;
         LOG.info("the setting {} changed and was reloaded: {}", name, now);
       }
-      trouble = "";
+      lastError = "";
     } catch (RuntimeException e) {
       String reason = String.valueOf(e.getMessage());
-      if (!reason.equals(trouble)) {
+      if (!reason.equals(lastError)) {
         LOG.warn("the setting {} was not reloaded: {}", name, reason);
       }
-      trouble = reason;
+      lastError = reason;
     }
   }
 
   /** Reports DEGRADED while reloading fails, because a restart would fail on the same setting. */
   public HealthReading health() {
-    String reason = trouble;
+    String reason = lastError;
     return reason.isEmpty()
         ? HealthReading.up("as configured")
         : HealthReading.degraded(

@@ -73,12 +73,12 @@ public final class PaymentModule {
     UnaryOperator<String> sentAs =
         name -> hashes.apply(name).stream().reduce("", (earlier, later) -> later);
     Bytes32 secret = Keccak.hash("assay/x402/results/v1".getBytes(UTF_8), key.secretBytes());
-    PaymentService paymentDesk =
+    PaymentService paymentService =
         new PaymentService(database, chain, parts.calls(), parts.quotes(), secret, clockMs, wake);
-    this.results = new ResultChecks(database, parts.committee(), paymentDesk::heldSecret, clockMs);
+    this.results = new ResultChecks(database, parts.committee(), paymentService::heldSecret, clockMs);
     this.payments =
         new PaymentFollower(
-            database, chain, parts.calls(), parts.intake(), paymentDesk, results, sentAs, clockMs);
+            database, chain, parts.calls(), parts.intake(), paymentService, results, sentAs, clockMs);
     Budgets budgets = new Budgets(database, chain, parts.calls(), clockMs, wake);
     PaymentSessionService sessionService =
         new PaymentSessionService(
@@ -100,12 +100,12 @@ public final class PaymentModule {
             : Optional.empty();
     Facilitator facilitator =
         new Facilitator(
-            database, chain, paymentDesk, sentAs, clockMs, wake, Duration.ofSeconds(30));
+            database, chain, paymentService, sentAs, clockMs, wake, Duration.ofSeconds(30));
     this.vouchers =
         metered ? Optional.of(new PaidSessions(sessionService, counter)) : Optional.empty();
     this.requests =
         Deposits.of(chain.deployment())
-            .map(_ -> new PaidRequests(paymentDesk, payments, vouchers, facilitator));
+            .map(_ -> new PaidRequests(paymentService, payments, vouchers, facilitator));
   }
 
   /** Returns the handler of paid requests; empty if the deployment has no deposit addresses. */

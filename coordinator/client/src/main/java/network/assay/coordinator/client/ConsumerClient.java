@@ -421,13 +421,13 @@ public final class ConsumerClient implements AutoCloseable {
    * Streams a job's past events, and with {@code follow} also new ones until the job ends. While
    * following, an interrupted stream is resumed after the last line.
    */
-  public void live(String id, boolean follow, Consumer<LiveLine> told) {
-    new LiveLines(api, store).live(id, follow, told);
+  public void live(String id, boolean follow, Consumer<LiveLine> listener) {
+    new LiveLines(api, store).live(id, follow, listener);
   }
 
   /** Streams only the lines that a container wrote, without terminal control codes. */
-  public void output(String id, boolean follow, Consumer<LiveLine> told) {
-    new LiveLines(api, store).output(id, follow, told);
+  public void output(String id, boolean follow, Consumer<LiveLine> listener) {
+    new LiveLines(api, store).output(id, follow, listener);
   }
 
   /**

@@ -25,12 +25,12 @@ final class LiveLines {
     this.store = store;
   }
 
-  void live(String id, boolean follow, Consumer<ConsumerClient.LiveLine> told) {
-    read(id, follow, openLines(id), told);
+  void live(String id, boolean follow, Consumer<ConsumerClient.LiveLine> listener) {
+    read(id, follow, openLines(id), listener);
   }
 
   /** Streams only the container's stdout and stderr, without control codes or overwritten text. */
-  void output(String id, boolean follow, Consumer<ConsumerClient.LiveLine> told) {
+  void output(String id, boolean follow, Consumer<ConsumerClient.LiveLine> listener) {
     UnaryOperator<String> open = openLines(id);
     read(
         id,
@@ -38,7 +38,7 @@ final class LiveLines {
         sealed -> REDRAWN.matcher(open.apply(sealed)).replaceAll(""),
         line -> {
           if (line.kind().equals("stdout") || line.kind().equals("stderr")) {
-            told.accept(line);
+            listener.accept(line);
           }
         });
   }
@@ -47,7 +47,7 @@ final class LiveLines {
       String id,
       boolean follow,
       UnaryOperator<String> open,
-      Consumer<ConsumerClient.LiveLine> told) {
+      Consumer<ConsumerClient.LiveLine> listener) {
     String[] last = {""};
     boolean[] over = {false};
     while (!over[0]) {
@@ -62,7 +62,7 @@ final class LiveLines {
               }
               over[0] = name.equals("end") || (name.equals("now") && !follow);
               if (!name.equals("end") && !name.equals("now")) {
-                told.accept(line);
+                listener.accept(line);
               }
               return !over[0];
             });

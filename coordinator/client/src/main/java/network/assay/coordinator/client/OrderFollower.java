@@ -162,7 +162,7 @@ public final class OrderFollower {
   private static JobStatus await(Watch watch, Duration limit, Predicate<JobStatus> done) {
     long end = System.nanoTime() + limit.toNanos();
     while (true) {
-      JobStatus status = watch.look();
+      JobStatus status = watch.poll();
       if (done.test(status)) {
         return status;
       }
@@ -227,7 +227,7 @@ public final class OrderFollower {
     }
 
     /** Polls the status, and accepts a waiting container result if automatic acceptance is on. */
-    JobStatus look() {
+    JobStatus poll() {
       JobStatus status = statusAndPay();
       if (isTrusting && accepts(status)) {
         var _ = results.accept(status.orderHash(), status.newest().jobId());

@@ -46,14 +46,14 @@ public final class ResultService {
   }
 
   DecryptedResult delivered(String orderHash, String jobId) {
-    Looked looked = look(orderHash, jobId);
-    store.keepResult(orderHash, looked.blob());
-    return looked.result();
+    Inspected inspected = inspect(orderHash, jobId);
+    store.keepResult(orderHash, inspected.blob());
+    return inspected.result();
   }
 
-  private record Looked(DecryptedResult result, byte[] blob) {}
+  private record Inspected(DecryptedResult result, byte[] blob) {}
 
-  private Looked look(String orderHash, String jobId) {
+  private Inspected inspect(String orderHash, String jobId) {
     OrderFile order = store.find(orderHash);
     ContainerJob job =
         order
@@ -71,11 +71,11 @@ public final class ResultService {
     long id = Long.parseUnsignedLong(jobId);
     DecryptedResult result = DecryptedResult.delivered(order, job, id, blob);
     result.stored().forEach(file -> fetch(orderHash, jobId, file));
-    return new Looked(result.withFiles(store.files(orderHash)), blob);
+    return new Inspected(result.withFiles(store.files(orderHash)), blob);
   }
 
   DecryptedResult accept(String orderHash, String jobId) {
-    Looked looked = look(orderHash, jobId);
+    Inspected inspected = inspect(orderHash, jobId);
     String chosen = store.choose(orderHash);
     if (!chosen.equals(store.find(orderHash).orderHash())) {
       throw new ConsumerException(
@@ -83,14 +83,14 @@ public final class ResultService {
           "Order %s for the same work is already accepted, and only one is paid."
               .formatted(chosen));
     }
-    store.keepResult(orderHash, looked.blob());
-    Acceptance acceptance = looked.result().acceptance(looked.blob());
+    store.keepResult(orderHash, inspected.blob());
+    Acceptance acceptance = inspected.result().acceptance(inspected.blob());
     ObjectNode body = CoordinatorApi.JSON.createObjectNode();
     body.put("resultHash", acceptance.resultHash().hex());
     body.put("signature", signer.sign(acceptance.digest(deployment.marketDomain())).hex());
     JsonNode _ = api.post("/v1/jobs/" + jobId + "/acceptance", body);
     accepted.add(jobId);
-    return looked.result();
+    return inspected.result();
   }
 
   private Path fetch(String orderHash, String jobId, StoredFile file) {

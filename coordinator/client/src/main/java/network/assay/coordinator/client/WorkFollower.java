@@ -41,11 +41,11 @@ final class WorkFollower {
       for (String order : store.work(first)) {
         var _ = watches.computeIfAbsent(order, hash -> orders.new Watch(hash, progress));
       }
-      Look look = look(List.copyOf(watches.values()));
-      newest = look.seen().isEmpty() ? newest : look.seen().getLast();
+      Poll poll = poll(List.copyOf(watches.values()));
+      newest = poll.seen().isEmpty() ? newest : poll.seen().getLast();
       Optional<JobStatus> delivered =
-          look.seen().stream().filter(JobStatus::isDelivered).findFirst();
-      if (delivered.isPresent() || look.isOver()) {
+          poll.seen().stream().filter(JobStatus::isDelivered).findFirst();
+      if (delivered.isPresent() || poll.isOver()) {
         mover.forget(first);
         return delivered.orElse(newest);
       }
@@ -54,7 +54,7 @@ final class WorkFollower {
       if (System.nanoTime() > end) {
         throw OrderFollower.stillOpen(newest, limit);
       }
-      moves.step(look.seen());
+      moves.step(poll.seen());
       OrderFollower.pause();
     }
   }
@@ -72,19 +72,19 @@ final class WorkFollower {
    *
    * @param missed whether polling an order, or accepting its result, failed
    */
-  private record Look(List<JobStatus> seen, boolean missed) {
+  private record Poll(List<JobStatus> seen, boolean missed) {
     boolean isOver() {
       return !missed && seen.stream().allMatch(JobStatus::isOver);
     }
   }
 
   /** Polls each order. If there are several, one failure does not end the wait for the others. */
-  private static Look look(List<OrderFollower.Watch> watches) {
+  private static Poll poll(List<OrderFollower.Watch> watches) {
     List<JobStatus> seen = new ArrayList<>();
     boolean missed = false;
     for (OrderFollower.Watch watch : watches) {
       try {
-        seen.add(watch.look());
+        seen.add(watch.poll());
       } catch (ConsumerException e) {
         if (watches.size() == 1 || e.reason().equals("INTERRUPTED")) {
           throw e;
@@ -93,7 +93,7 @@ final class WorkFollower {
         missed |= !e.reason().equals("UNKNOWN_JOB");
       }
     }
-    return new Look(seen, missed);
+    return new Poll(seen, missed);
   }
 
   WorkAccount account(String orderHash) {

@@ -22,7 +22,7 @@ final class Explanation {
    * The most offers that are checked individually. The limit keeps the explanation for a large
    * market below one millisecond.
    */
-  static final int LOOKED_AT_MAX = 4_096;
+  static final int EXAMINED_MAX = 4_096;
 
   private static final int PRICE = Integer.numberOfTrailingZeros(Filter.PRICE.bit());
 
@@ -36,7 +36,7 @@ final class Explanation {
   private final Tally[] alone = tallies();
 
   private int offers;
-  private int looked;
+  private int examined;
 
   private Explanation(Query query, long nowS) {
     this.query = query;
@@ -58,7 +58,7 @@ final class Explanation {
    */
   static NoMatch of(Query query, Collection<Kind> kinds, long nowS, @Nullable Slot cheapest) {
     Explanation why = new Explanation(query, nowS);
-    kinds.forEach(why::look);
+    kinds.forEach(why::examine);
     if (cheapest != null) {
       why.alone[PRICE].price(cheapest.view.offer().price());
       why.alone[PRICE].count = Math.max(1, why.alone[PRICE].count);
@@ -67,7 +67,7 @@ final class Explanation {
     return why.result();
   }
 
-  private void look(Kind kind) {
+  private void examine(Kind kind) {
     offers += kind.offers;
     int failed = query.failed(kind);
     // The conditions that precede REGION give the same result for all offers of a kind. So if one
@@ -78,7 +78,7 @@ final class Explanation {
       return;
     }
     for (Group group : kind.groups) {
-      look(group, failed | query.failed(group));
+      examine(group, failed | query.failed(group));
     }
   }
 
@@ -86,12 +86,12 @@ final class Explanation {
     return Integer.bitCount(failed) == 1 && enough(failed) > 0;
   }
 
-  private void look(Group group, int failed) {
+  private void examine(Group group, int failed) {
     if (failed == 0) {
-      for (int i = 0; i < group.members.size() && looked < LOOKED_AT_MAX; i++) {
+      for (int i = 0; i < group.members.size() && examined < EXAMINED_MAX; i++) {
         Slot slot = group.members.get(i);
-        look(slot, query.failed(slot, nowS));
-        looked++;
+        examine(slot, query.failed(slot, nowS));
+        examined++;
       }
       return;
     }
@@ -110,7 +110,7 @@ final class Explanation {
     return ALONE_MAX - alone[Integer.numberOfTrailingZeros(failed)].count;
   }
 
-  private void look(Slot slot, int failed) {
+  private void examine(Slot slot, int failed) {
     if (failed != 0) {
       note(first, failed, slot, 1);
       if (Integer.bitCount(failed) == 1) {

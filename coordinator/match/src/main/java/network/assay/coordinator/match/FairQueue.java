@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FairQueue {
   /** The most jobs tried per turn of a consumer, so that its backlog does not delay others. */
-  private static final int LOOKED_AT_MAX = 32;
+  private static final int EXAMINED_MAX = 32;
 
   private final FairShare share;
   private final long reserveAfterMs;
@@ -136,9 +136,9 @@ public final class FairQueue {
 
   private Optional<Placed> serve(
       Address consumer, OfferBook book, Moment now, Set<Request> refused) {
-    int looked = 0;
+    int examined = 0;
     for (Waiting job : byConsumer.getOrDefault(consumer, Map.of()).values()) {
-      if (++looked > LOOKED_AT_MAX) {
+      if (++examined > EXAMINED_MAX) {
         break;
       }
       if (refused.contains(job.request())) {

@@ -217,8 +217,8 @@ public final class OfferBook {
   }
 
   /** Sets a listener that is called whenever a hold ends for any reason other than expiry. */
-  public void onFreed(Consumer<Hold> told) {
-    this.freed = told;
+  public void onFreed(Consumer<Hold> listener) {
+    this.freed = listener;
   }
 
   public void drop(long holdId) {

@@ -333,7 +333,7 @@ final class AgentService implements AgentControl, AutoCloseable {
     return loop.book();
   }
 
-  private String offerTrouble() {
+  private String offerError() {
     return offers.stream()
         .map(OfferPublisher::trouble)
         .filter(trouble -> !trouble.isEmpty())
@@ -342,11 +342,11 @@ final class AgentService implements AgentControl, AutoCloseable {
   }
 
   HealthReading health() {
-    String offerTrouble = offerTrouble();
+    String offerError = offerError();
     return health(
         troubleAndFailures(),
-        drain.isOn() || (standing().size() == offers.size() && offerTrouble.isEmpty()),
-        offerTrouble,
+        drain.isOn() || (standing().size() == offers.size() && offerError.isEmpty()),
+        offerError,
         loop.book().lines().size());
   }
 
@@ -356,7 +356,7 @@ final class AgentService implements AgentControl, AutoCloseable {
    * @param sellsAsWanted true if the offers are active, or the agent is not meant to have any
    */
   static HealthReading health(
-      String trouble, boolean sellsAsWanted, String offerTrouble, int unfinished) {
+      String trouble, boolean sellsAsWanted, String offerError, int unfinished) {
     if (!trouble.isEmpty()) {
       return HealthReading.degraded(trouble);
     }
@@ -364,9 +364,9 @@ final class AgentService implements AgentControl, AutoCloseable {
         ? HealthReading.up(unfinished + " unfinished jobs")
         : HealthReading.degraded(
             "no offer is active: "
-                + (offerTrouble.isEmpty()
+                + (offerError.isEmpty()
                     ? "the coordinator has not accepted one yet"
-                    : offerTrouble));
+                    : offerError));
   }
 
   @Override
@@ -391,7 +391,7 @@ final class AgentService implements AgentControl, AutoCloseable {
                 drain.isOn(),
                 jobs,
                 untilS,
-                offerTrouble()),
+                offerError()),
         revenue(),
         jobs,
         loop.book().recent(RECENT_JOBS),

@@ -65,7 +65,7 @@ final class ConfidentialCommand implements Callable<Integer> {
       run(HostSettings.read(settings));
       return 0;
     } catch (ConfigProblem | ServiceStartException | RpcException | IOException e) {
-      tellHost(String.valueOf(e.getMessage()));
+      printToHost(String.valueOf(e.getMessage()));
       throw e;
     }
   }
@@ -80,7 +80,7 @@ final class ConfidentialCommand implements Callable<Integer> {
     if (host.leave() != node.inference().isLeaving()) {
       node.inference().setMember(!host.leave());
     }
-    tellHost(
+    printToHost(
         "Device %s of provider %s is up."
             .formatted(loaded.deviceKey().address(), loaded.provider()));
     try (TaskGroup tasks = new TaskGroup("console")) {
@@ -108,12 +108,12 @@ final class ConfidentialCommand implements Callable<Integer> {
                 String.join(" ", status.problems()));
     if (!state.equals(reported)) {
       reported = state;
-      tellHost(state.strip());
+      printToHost(state.strip());
     }
     return REPORT_INTERVAL;
   }
 
-  private void tellHost(String line) {
+  private void printToHost(String line) {
     if (console.isEmpty()) {
       return;
     }

@@ -32,10 +32,10 @@ public record Idleness(String because, List<String> waitsFor) {
    *
    * @param trouble the problem that prevents all work; empty if there is none
    * @param offerUntilS the expiry of the active offer; 0 if there is none
-   * @param offerTrouble why no offer could be published; empty if unknown
+   * @param offerError why no offer could be published; empty if unknown
    */
   static Idleness of(
-      String trouble, boolean draining, List<JobLine> jobs, long offerUntilS, String offerTrouble) {
+      String trouble, boolean draining, List<JobLine> jobs, long offerUntilS, String offerError) {
     List<String> waits = new ArrayList<>();
     long reported = jobs.stream().filter(job -> job.phase().equals(Phase.REPORTED.name())).count();
     long liable = jobs.stream().filter(job -> job.phase().equals(Phase.LIABLE.name())).count();
@@ -60,7 +60,7 @@ public record Idleness(String because, List<String> waitsFor) {
           "it is drained: run assay agent drain --undo to accept jobs again", waits);
     }
     if (offerUntilS == 0) {
-      String why = offerTrouble.isEmpty() ? "the first offer is being published" : offerTrouble;
+      String why = offerError.isEmpty() ? "the first offer is being published" : offerError;
       return new Idleness("no offer is active: " + why, waits);
     }
     waits.add(

@@ -174,20 +174,20 @@ final class EvidenceExchange {
         reveals == committee.n()
             || (mayOpen(job, committee)
                 && now.monotonicMs() - job.sinceMs() >= policy.patienceMs());
-    List<Effect> wants = new ArrayList<>();
+    List<Effect> dueEffects = new ArrayList<>();
     for (Address oracle : committee.keys()) {
       if (ripe && !hasNothingToOpen(job) && job.opened().getOrDefault(oracle, 0) < reveals) {
-        wants.add(new Effect.SendOpening(oracle));
+        dueEffects.add(new Effect.SendOpening(oracle));
       }
       if (job.certified() && !job.reveals().containsKey(oracle)) {
-        wants.add(new Effect.ShowCertificate(oracle));
+        dueEffects.add(new Effect.ShowCertificate(oracle));
       }
       if (!job.acks().containsKey(oracle)) {
-        wants.add(new Effect.UploadBundle(oracle));
+        dueEffects.add(new Effect.UploadBundle(oracle));
       }
     }
-    wants.addAll(sampleWants(job, now));
-    return wants;
+    dueEffects.addAll(sampleWants(job, now));
+    return dueEffects;
   }
 
   /**
@@ -226,17 +226,17 @@ final class EvidenceExchange {
     Committee committee = job.committee().get();
     long waitedMs = now.monotonicMs() - job.sinceMs();
     long pauseMs = Math.clamp(waitedMs / POLL_BACKOFF_DIVISOR, POLL_MIN_MS, POLL_MAX_MS);
-    List<Effect> wants = new ArrayList<>();
+    List<Effect> dueEffects = new ArrayList<>();
     for (Address oracle : committee.keys().stream().filter(isAsked).toList()) {
       SampleRequests requests = job.requests().get(oracle);
       if (requests != null && !requests.pending().isEmpty() && mayOpen(job, committee)) {
-        wants.add(new Effect.OpenSamples(oracle, requests.pending()));
+        dueEffects.add(new Effect.OpenSamples(oracle, requests.pending()));
       }
       if (requests == null || now.monotonicMs() - requests.answeredMs() >= pauseMs) {
-        wants.add(new Effect.AskUnopened(oracle));
+        dueEffects.add(new Effect.AskUnopened(oracle));
       }
     }
-    return wants;
+    return dueEffects;
   }
 
   private static boolean hasNothingToOpen(AgentJob job) {

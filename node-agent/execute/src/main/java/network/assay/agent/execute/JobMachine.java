@@ -54,7 +54,7 @@ public final class JobMachine {
 
   public Step step(AgentJob job, Event event, Moment now) {
     AgentJob next = job.phase() == Phase.CLOSED ? job : failIfLate(apply(job, event, now), now);
-    return new Step(next, wants(next, now));
+    return new Step(next, dueEffects(next, now));
   }
 
   private AgentJob apply(AgentJob job, Event event, Moment now) {
@@ -230,18 +230,18 @@ public final class JobMachine {
   }
 
   /** Returns all effects that this state needs, most urgent first. */
-  private List<Effect> wants(AgentJob job, Moment now) {
-    List<Effect> wants = new ArrayList<>(phaseWants(job, now));
+  private List<Effect> dueEffects(AgentJob job, Moment now) {
+    List<Effect> dueEffects = new ArrayList<>(phaseWants(job, now));
     if (job.ticket().spec().has(ContainerFeature.VOUCHERS) && job.chain().isPresent()) {
-      wants.addAll(voucherWants(job));
+      dueEffects.addAll(voucherWants(job));
     }
     if (mayBeStopped(job, now)) {
-      wants.add(new Effect.CheckStop());
+      dueEffects.add(new Effect.CheckStop());
     }
     if (isAbandoned(job, now)) {
-      wants.add(new Effect.Expire());
+      dueEffects.add(new Effect.Expire());
     }
-    return wants;
+    return dueEffects;
   }
 
   /**
@@ -305,49 +305,49 @@ public final class JobMachine {
   }
 
   private List<Effect> reportedWants(AgentJob job, Moment now) {
-    List<Effect> wants = new ArrayList<>();
+    List<Effect> dueEffects = new ArrayList<>();
     if (isFraud(job)) {
       // Keep sending samples after a FRAUD verdict: oracles store them for a possible appeal.
-      wants.addAll(exchange.sampleWants(job, now));
+      dueEffects.addAll(exchange.sampleWants(job, now));
     } else if (job.chain().filter(facts -> facts.state() == JobState.REPORTED).isPresent()) {
-      wants.addAll(exchange.lateSampleWants(job, now));
+      dueEffects.addAll(exchange.lateSampleWants(job, now));
     }
     if (job.chain().filter(facts -> facts.state() == JobState.DISPUTED).isPresent()) {
-      wants.add(new Effect.AnswerDemands());
+      dueEffects.add(new Effect.AnswerDemands());
     }
     if (owesResult(job)) {
-      wants.add(new Effect.DeliverResult());
+      dueEffects.add(new Effect.DeliverResult());
     }
     if (job.chain().filter(ChainFacts::claimable).isPresent()) {
-      wants.add(new Effect.ClaimPay());
+      dueEffects.add(new Effect.ClaimPay());
     }
-    return wants;
+    return dueEffects;
   }
 
   private List<Effect> liableWants(AgentJob job, Moment now) {
-    List<Effect> wants = new ArrayList<>();
+    List<Effect> dueEffects = new ArrayList<>();
     long untilS = job.chain().map(ChainFacts::liableUntilS).orElse(0L);
     if (untilS > 0 && now.chainTimeS() > untilS) {
-      wants.add(new Effect.ReleaseLock());
+      dueEffects.add(new Effect.ReleaseLock());
     } else {
-      wants.addAll(exchange.sampleWants(job, now));
+      dueEffects.addAll(exchange.sampleWants(job, now));
     }
     if (job.ticket().spec().container().isPresent()
         && !job.containerRemoved()
         && !(job.ticket().spec().isReplayed() && job.bundleHash().isPresent())) {
-      wants.add(new Effect.RemoveContainer());
+      dueEffects.add(new Effect.RemoveContainer());
     }
-    return wants;
+    return dueEffects;
   }
 
   private List<Effect> committedWants(AgentJob job, Moment now) {
-    List<Effect> wants = new ArrayList<>();
+    List<Effect> dueEffects = new ArrayList<>();
     boolean inTime = job.chain().filter(facts -> now.chainTimeS() <= facts.deadlineS()).isPresent();
     if (!isMetered(job) && isLate(job, now) && inTime) {
-      wants.add(new Effect.PostCommit());
+      dueEffects.add(new Effect.PostCommit());
     }
     if (!job.resultTaken() && !job.ticket().spec().isDeliveredOncePaid()) {
-      wants.add(new Effect.DeliverResult());
+      dueEffects.add(new Effect.DeliverResult());
     }
     // A job that is paid on delivery uploads its result before its evidence, as long as time
     // allows. A large result then reaches the coordinator before the verdict.
@@ -357,8 +357,8 @@ public final class JobMachine {
             && job.chain().filter(facts -> facts.state() == JobState.RUNNING).isPresent()
             && !mustEnd(job, now);
     if (!delivering) {
-      wants.addAll(exchange.evidenceWants(job, now));
+      dueEffects.addAll(exchange.evidenceWants(job, now));
     }
-    return wants;
+    return dueEffects;
   }
 }

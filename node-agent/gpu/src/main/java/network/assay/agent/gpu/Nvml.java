@@ -182,8 +182,8 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
     if (card.isLost()) {
       return new Gpu.Card(card.uuid(), card.name(), UNKNOWN_U64);
     }
-    boolean told = ok(nvml.memoryInfo(card.handle(), out));
-    long bytes = told ? out.get(JAVA_LONG, 0) : UNKNOWN_U64;
+    boolean hasMemoryInfo = ok(nvml.memoryInfo(card.handle(), out));
+    long bytes = hasMemoryInfo ? out.get(JAVA_LONG, 0) : UNKNOWN_U64;
     return new Gpu.Card(card.uuid(), card.name(), bytes, capability(card, out));
   }
 

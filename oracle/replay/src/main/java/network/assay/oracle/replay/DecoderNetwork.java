@@ -112,7 +112,7 @@ final class DecoderNetwork implements AutoCloseable {
         past.put(name, output(result, PRESENT + name.substring(PAST.length())));
       }
       try (OnnxTensor all = output(result, "logits")) {
-        tell(all.getFloatBuffer(), tokens, from, logits);
+        emit(all.getFloatBuffer(), tokens, from, logits);
       }
     }
 
@@ -123,7 +123,7 @@ final class DecoderNetwork implements AutoCloseable {
       throw new IllegalStateException("expected " + name + " from the network, got nothing");
     }
 
-    private static void tell(FloatBuffer all, int tokens, int from, Logits logits) {
+    private static void emit(FloatBuffer all, int tokens, int from, Logits logits) {
       float[] each = new float[all.remaining() / tokens];
       for (int token = 0; token < tokens; token++) {
         all.get(each);

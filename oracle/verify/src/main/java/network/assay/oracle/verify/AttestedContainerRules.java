@@ -21,8 +21,8 @@ final class AttestedContainerRules implements WorkRules {
   }
 
   @Override
-  public Same commit(Same so, WorkCommit commit, JobSpec spec) {
-    return container.commit(so, commit, spec);
+  public EqualityChecks commit(EqualityChecks checks, WorkCommit commit, JobSpec spec) {
+    return container.commit(checks, commit, spec);
   }
 
   @Override
@@ -35,7 +35,7 @@ final class AttestedContainerRules implements WorkRules {
       EvidenceBundle bundle, JobSpec spec, ChainJob job, OptionalLong nowS) {
     // The host controls a TEE's clock, so a quote cannot vouch for paid seconds.
     Finding terms =
-        Same.start()
+        EqualityChecks.start()
             .and("GRADE_DOES_NOT_FIT", bundle.order().grade(), Grade.ATTESTED.code())
             .and("ATTESTED_NEEDS_FIXED_PRICE", job.metering().isEmpty(), true)
             .finding("attested, at a fixed price");

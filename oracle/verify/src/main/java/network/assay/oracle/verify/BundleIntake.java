@@ -171,7 +171,7 @@ public final class BundleIntake {
   }
 
   private Finding agreement(EvidenceBundle bundle) {
-    return Same.start()
+    return EqualityChecks.start()
         .and("WRONG_ORDER", bundle.order().digest(terms), job.orderHash())
         .and("WRONG_OFFER", bundle.offer().digest(terms), job.offerHash())
         .and("WRONG_DEVICE", bundle.offer().device(), job.device())
@@ -189,7 +189,7 @@ public final class BundleIntake {
   }
 
   private static Finding specHash(EvidenceBundle bundle) {
-    return Same.start()
+    return EqualityChecks.start()
         .and("WRONG_SPEC", JobSpec.hash(bundle.spec()), bundle.order().specHash())
         .finding("the specification is the one ordered");
   }
@@ -204,7 +204,7 @@ public final class BundleIntake {
    */
   private Finding grade(EvidenceBundle bundle, JobSpec spec) {
     boolean container = spec.container().isPresent();
-    return Same.start()
+    return EqualityChecks.start()
         .and(
             "CONTAINER_NEEDS_ACCEPTED",
             !container
@@ -224,7 +224,7 @@ public final class BundleIntake {
 
   private Finding accept(EvidenceBundle bundle, JobSpec spec) {
     Accept accept = bundle.accept();
-    return Same.start()
+    return EqualityChecks.start()
         .and("WRONG_ACCEPT_JOB", JobIds.text(accept.jobId()), JobIds.text(job.jobId()))
         .and("WRONG_ACCEPT_ORDER", accept.orderHash(), job.orderHash())
         .and("WRONG_ACCEPT_OFFER", accept.offerHash(), job.offerHash())
@@ -235,27 +235,27 @@ public final class BundleIntake {
 
   private Finding workCommit(EvidenceBundle bundle, JobSpec spec) {
     WorkCommit commit = bundle.workCommit();
-    Same so =
-        Same.start()
+    EqualityChecks checks =
+        EqualityChecks.start()
             .and("WRONG_COMMIT_JOB", JobIds.text(commit.jobId()), JobIds.text(job.jobId()))
             .and("WRONG_COMMIT_DEVICE", commit.device(), job.device())
             .and("WRONG_COMMIT_SPEC", commit.specHash(), bundle.order().specHash());
     return rules(spec)
-        .commit(so, commit, spec)
+        .commit(checks, commit, spec)
         .andThen(() -> signed("COMMIT_NOT_SIGNED", commit, bundle.workCommitSignature(), market))
         .finding("committed to and signed by " + job.device());
   }
 
-  private Same signed(
+  private EqualityChecks signed(
       String reason, TypedStruct message, Signature signature, Eip712Domain domain) {
     Optional<Address> signer = Secp256k1.recover(message.digest(domain), signature);
-    return Same.start()
+    return EqualityChecks.start()
         .and(reason, signer.map(Address::hex).orElse("no signer"), job.device().hex());
   }
 
   private static Finding input(EvidenceBundle bundle, JobSpec spec) {
     Finding same =
-        Same.start()
+        EqualityChecks.start()
             .and("WRONG_INPUT_LENGTH", bundle.input().length, spec.inputBytes())
             .and("WRONG_INPUT", ContentRoot.of(bundle.input()), spec.inputRoot())
             .finding("the input is the one specified");
@@ -265,7 +265,7 @@ public final class BundleIntake {
   private static Finding ciphertext(EvidenceBundle bundle, JobSpec spec) {
     WorkCommit commit = bundle.workCommit();
     int length = bundle.ciphertext().length;
-    return Same.start()
+    return EqualityChecks.start()
         .and("WRONG_CIPHERTEXT_LENGTH", (long) length, commit.ciphertextBytes())
         .and("CIPHERTEXT_TOO_LONG", Math.max(length, spec.resultBytesMax()), spec.resultBytesMax())
         .and("WRONG_CIPHERTEXT", ContentRoot.of(bundle.ciphertext()), commit.ciphertextRoot())

@@ -19,8 +19,8 @@ import network.assay.oracle.verify.work.ModelRunner;
 final class ChatRules implements WorkRules {
 
   @Override
-  public Same commit(Same so, WorkCommit commit, JobSpec spec) {
-    return so.and("WRONG_COMMIT_SEED", commit.seed().isZero(), true)
+  public EqualityChecks commit(EqualityChecks checks, WorkCommit commit, JobSpec spec) {
+    return checks.and("WRONG_COMMIT_SEED", commit.seed().isZero(), true)
         .and("WRONG_COMMIT_OPERANDS", commit.operandRoot(), spec.inputRoot())
         .and("WRONG_COMMIT_UNITS", commit.units(), 1L)
         .and("WRONG_COMMIT_ROWS", commit.rows(), 1L)

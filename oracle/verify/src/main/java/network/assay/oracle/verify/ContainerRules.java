@@ -28,8 +28,8 @@ final class ContainerRules implements WorkRules {
   }
 
   @Override
-  public Same commit(Same so, WorkCommit commit, JobSpec spec) {
-    return so.and("WRONG_COMMIT_SEED", commit.seed().isZero(), true)
+  public EqualityChecks commit(EqualityChecks checks, WorkCommit commit, JobSpec spec) {
+    return checks.and("WRONG_COMMIT_SEED", commit.seed().isZero(), true)
         .and("WRONG_COMMIT_OPERANDS", commit.operandRoot(), spec.inputRoot())
         .and("WRONG_COMMIT_UNITS", commit.units(), 1L)
         .and("WRONG_COMMIT_ROWS", commit.rows(), 1L);
@@ -80,10 +80,10 @@ final class ContainerRules implements WorkRules {
    *
    * @param sealedBytes the size of the encrypted result
    */
-  static Same declared(ContainerEvidence evidence, JobSpec spec, long sealedBytes, int exitCode) {
+  static EqualityChecks declared(ContainerEvidence evidence, JobSpec spec, long sealedBytes, int exitCode) {
     ContainerJob declared = spec.container().orElseThrow();
     String good = "what the job declares";
-    return Same.start()
+    return EqualityChecks.start()
         .and("OUTPUTS_NOT_DECLARED", evidence.undeclared(declared).orElse(good), good)
         .and("WRONG_IMAGE", "sha256:" + evidence.image().hex().substring(2), declared.image())
         .and("CONTAINER_FAILED", evidence.exitCode(), exitCode)
@@ -99,13 +99,13 @@ final class ContainerRules implements WorkRules {
    * Rejects a metered job's reported run time if it exceeds the chain time since the device
    * accepted the job. The device may upload the bundle again later.
    */
-  private static Same time(ContainerEvidence evidence, ChainJob job, OptionalLong nowS) {
+  private static EqualityChecks time(ContainerEvidence evidence, ChainJob job, OptionalLong nowS) {
     boolean possible =
         job.metering().isEmpty()
             || nowS.isEmpty()
             || Metering.hasPassed(evidence.wallMs(), job.acceptedAt(), nowS.getAsLong());
     String got = evidence.wallMs() + " ms";
-    return Same.start()
+    return EqualityChecks.start()
         .and(
             "RAN_LONGER_THAN_THE_CHAIN",
             got,

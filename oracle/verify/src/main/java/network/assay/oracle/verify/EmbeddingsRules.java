@@ -15,8 +15,8 @@ import network.assay.oracle.verify.work.RowMap;
 final class EmbeddingsRules implements WorkRules {
 
   @Override
-  public Same commit(Same so, WorkCommit commit, JobSpec spec) {
-    return so.and("WRONG_COMMIT_SEED", commit.seed().isZero(), true)
+  public EqualityChecks commit(EqualityChecks checks, WorkCommit commit, JobSpec spec) {
+    return checks.and("WRONG_COMMIT_SEED", commit.seed().isZero(), true)
         .and("WRONG_COMMIT_OPERANDS", commit.operandRoot(), spec.inputRoot())
         .and(
             "WRONG_COMMIT_UNITS",
@@ -78,7 +78,7 @@ final class EmbeddingsRules implements WorkRules {
   }
 
   private static Finding counts(WorkCommit commit, RowMap rowMap) {
-    return Same.start()
+    return EqualityChecks.start()
         .and("WRONG_UNITS", commit.units(), (long) rowMap.units())
         .and("WRONG_ROWS", commit.rows(), rowMap.rows())
         .finding(rowMap.units() + " units, " + rowMap.rows() + " rows");

@@ -22,8 +22,8 @@ final class MatrixRules implements WorkRules {
    * fields that depend on the input.
    */
   @Override
-  public Same commit(Same so, WorkCommit commit, JobSpec spec) {
-    return so.and("WRONG_COMMIT_RESULT", commit.plaintextRoot(), commit.workRoot());
+  public EqualityChecks commit(EqualityChecks checks, WorkCommit commit, JobSpec spec) {
+    return checks.and("WRONG_COMMIT_RESULT", commit.plaintextRoot(), commit.workRoot());
   }
 
   @Override
@@ -48,7 +48,7 @@ final class MatrixRules implements WorkRules {
     return Optional.of(
         new Checked(
             Check.MATRIX,
-            Same.start()
+            EqualityChecks.start()
                 .and("WRONG_COMMIT_SEED", commit.seed(), input.seedOf(commit.jobId()))
                 .and("WRONG_COMMIT_UNITS", commit.units(), (long) input.rounds())
                 .and("WRONG_COMMIT_ROWS", commit.rows(), (long) input.n())

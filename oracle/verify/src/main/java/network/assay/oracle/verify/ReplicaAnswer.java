@@ -40,7 +40,7 @@ public record ReplicaAnswer(ContainerEvidence evidence, SortedMap<String, byte[]
             : new ReplicaAnswer(ContainerEvidence.parse(content), Collections.emptySortedMap());
     ContainerEvidence evidence = answer.evidence();
     Finding finding =
-        Same.start()
+        EqualityChecks.start()
             .and("OTHER_WORK", evidence.workRoot(), commit.workRoot())
             .and("OTHER_JOB", ownerOf(evidence), JobIds.text(commit.jobId()))
             .andThen(() -> ContainerRules.declared(evidence, spec, commit.ciphertextBytes(), 0))

@@ -32,8 +32,8 @@ final class ReplicaRules implements WorkRules {
   private final ContainerRules container = new ContainerRules();
 
   @Override
-  public Same commit(Same so, WorkCommit commit, JobSpec spec) {
-    return container.commit(so, commit, spec);
+  public EqualityChecks commit(EqualityChecks checks, WorkCommit commit, JobSpec spec) {
+    return container.commit(checks, commit, spec);
   }
 
   @Override
@@ -51,7 +51,7 @@ final class ReplicaRules implements WorkRules {
     Order order = bundle.order();
     Replicas replicas = spec.replicas().orElseThrow();
     Finding finding =
-        Same.start()
+        EqualityChecks.start()
             .and("NO_SEAT", ReplicaGroup.seatOf(order) < replicas.count(), true)
             .and("WRONG_ATTEMPTS", order.attemptsMax(), 1)
             .and("WRONG_LIST", replicas.isListedBy(order.matcher()), true)

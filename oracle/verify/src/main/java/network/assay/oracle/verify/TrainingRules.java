@@ -20,8 +20,8 @@ import network.assay.oracle.verify.work.ModelRunner;
 final class TrainingRules implements WorkRules {
 
   @Override
-  public Same commit(Same so, WorkCommit commit, JobSpec spec) {
-    return so.and("WRONG_COMMIT_SEED", commit.seed().isZero(), true)
+  public EqualityChecks commit(EqualityChecks checks, WorkCommit commit, JobSpec spec) {
+    return checks.and("WRONG_COMMIT_SEED", commit.seed().isZero(), true)
         .and("WRONG_COMMIT_OPERANDS", commit.operandRoot(), spec.inputRoot());
   }
 
@@ -42,7 +42,7 @@ final class TrainingRules implements WorkRules {
     return Optional.of(
         new Checked(
             Check.TRAINING,
-            Same.start()
+            EqualityChecks.start()
                 .and("WRONG_COMMIT_UNITS", commit.units(), (long) plan.segments())
                 .and("WRONG_COMMIT_ROWS", commit.rows(), plan.segments() + 1L)
                 .and(

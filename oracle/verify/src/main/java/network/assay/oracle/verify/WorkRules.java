@@ -37,7 +37,7 @@ interface WorkRules {
   }
 
   /** Appends the checks of the WorkCommit's workload-specific fields. */
-  Same commit(Same so, WorkCommit commit, JobSpec spec);
+  EqualityChecks commit(EqualityChecks checks, WorkCommit commit, JobSpec spec);
 
   /**
    * Checks that the input is valid for this workload.

@@ -72,9 +72,9 @@ final class AnvilChain implements TestChain {
 
   /** Finds the native binary, because killing npm's wrapper would leave Anvil running. */
   static Path binary() {
-    String told = System.getenv("ASSAY_ANVIL");
-    if (told != null && Files.isExecutable(Path.of(told))) {
-      return Path.of(told);
+    String configured = System.getenv("ASSAY_ANVIL");
+    if (configured != null && Files.isExecutable(Path.of(configured))) {
+      return Path.of(configured);
     }
     Path packages = AssayHome.find().resolve("contracts/node_modules/@foundry-rs");
     if (Files.isDirectory(packages)) {

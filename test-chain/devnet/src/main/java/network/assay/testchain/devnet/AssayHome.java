@@ -16,14 +16,14 @@ public final class AssayHome {
    * checkout. The property exists because an installed package may be read-only.
    */
   static Path state() {
-    String told = System.getProperty("assay.state");
-    return told == null ? find().resolve(".assay") : Path.of(told);
+    String configured = System.getProperty("assay.state");
+    return configured == null ? find().resolve(".assay") : Path.of(configured);
   }
 
   public static Path find() {
-    String told = System.getProperty("assay.home");
-    if (told != null) {
-      return Path.of(told);
+    String configured = System.getProperty("assay.home");
+    if (configured != null) {
+      return Path.of(configured);
     }
     for (@Nullable Path at = Path.of("").toAbsolutePath(); at != null; at = at.getParent()) {
       if (Files.isRegularFile(at.resolve("contracts/foundry.toml"))) {

@@ -65,11 +65,11 @@ public final class ChainStory {
   public static ChainStory read(RpcEndpoints rpc, AssayContracts contracts) {
     ChainStory story = new ChainStory(rpc, contracts);
     LogFilter sources = LogFilter.of(contracts.deployment().eventSources());
-    rpc.logs().all(sources, contracts.deployment().deployBlock()).forEach(story::tell);
+    rpc.logs().all(sources, contracts.deployment().deployBlock()).forEach(story::narrate);
     return story;
   }
 
-  private void tell(ChainLog log) {
+  private void narrate(ChainLog log) {
     Optional<AssayEvent> decoded = contracts.events().decode(log);
     if (decoded.isEmpty()) {
       return;

@@ -122,7 +122,7 @@ public final class Demo {
           300,
           () -> consumer.receipt(JobIds.text(JobIds.of(third, 1))).isPresent());
       awaitMoney();
-      return report(consumer, before, orders, chats, stations.tell(progress, failures));
+      return report(consumer, before, orders, chats, stations.narrate(progress, failures));
     }
   }
 
@@ -197,25 +197,25 @@ public final class Demo {
   /** Prints each step of the cheating provider's job once the chain shows it. */
   private void followEscape(long jobId) {
     progress.say("For the third job, the cheat ran a cheaper model and committed to its result.");
-    tell(
+    narrate(
         "the cheat's call of fail",
         jobId,
         job -> job.failed,
         "Oracles asked to see a sample. The cheat withheld it and reported a hardware failure.",
         "That refunds the consumer at once, but the cheat's stake stays locked.");
-    tell(
+    narrate(
         "the verdict on the cheat",
         jobId,
         job -> job.verdict == VerdictCode.FRAUD.code(),
         "The cheat never showed the sample, so the oracles ruled FRAUD on the refunded job.");
-    tell(
+    narrate(
         "the slash",
         jobId,
         job -> job.slashed,
         "The escape failed: the cheat's stake was slashed by three times the price.");
   }
 
-  private void tell(
+  private void narrate(
       String what, long jobId, Predicate<ChainStory.JobLine> happened, String... lines) {
     if (until(
         what,

@@ -25,7 +25,7 @@ final class AppealChecks {
 
   private static final String DELAY = "delay before a draw";
   private static final int HASHES_WITHOUT_HISTORY = 256;
-  private static final int BLOCKS_LOOKED_AT = 64;
+  private static final int BLOCKS_SEARCHED = 64;
 
   /** The minimum balance for sending a vote: a million gas at 1 gwei. */
   private static final BigInteger VOTE_WEI = BigInteger.TEN.pow(15);
@@ -118,7 +118,7 @@ final class AppealChecks {
     long drawS = court.voteWindowS() / 2;
     BlockHeader head = rpc.read("the head", RpcNode::head);
     // Stop at block 1, because the genesis block's timestamp is arbitrary, and often 0.
-    long back = Math.min(BLOCKS_LOOKED_AT, head.number() - 1);
+    long back = Math.min(BLOCKS_SEARCHED, head.number() - 1);
     if (back <= 0) {
       return new CheckResult.Noted("time to draw a panel", "no blocks yet to measure");
     }

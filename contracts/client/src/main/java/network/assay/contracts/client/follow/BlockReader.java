@@ -33,7 +33,7 @@ final class BlockReader {
    * @throws RpcException.Unavailable if the chain changed during the read; the caller should retry
    * @throws FollowException if a reorganisation is deeper than the window
    */
-  LookAhead look(RpcNode node, List<BlockRef> window) {
+  LookAhead readAhead(RpcNode node, List<BlockRef> window) {
     long head = node.headNumber();
     if (window.isEmpty()) {
       return head < config.startBlock() ? new LookAhead.Idle(head) : next(node, head, null);

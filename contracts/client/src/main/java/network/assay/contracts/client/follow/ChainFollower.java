@@ -50,7 +50,7 @@ public final class ChainFollower implements AutoCloseable {
   private final FollowerConfig config;
   private final BlockReader reader;
   private final List<BlockRef> window;
-  private final SecondLook second;
+  private final CrossCheck crossCheck;
 
   private @Nullable Examined examined;
   private volatile boolean closed;
@@ -68,7 +68,7 @@ public final class ChainFollower implements AutoCloseable {
    * poll, and the message of any error since then.
    */
   private record Progress(
-      long height, long head, long atNanos, boolean looked, @Nullable String trouble) {}
+      long height, long head, long atNanos, boolean polled, @Nullable String lastError) {}
 
   /** A cached poll without new blocks, keyed by the hashes of the head and last delivered block. */
   private record Examined(String head, String tip, LookAhead result) {}
@@ -81,7 +81,7 @@ public final class ChainFollower implements AutoCloseable {
     this.config = config;
     this.reader = new BlockReader(config, rpc.recentLogs());
     this.window = new ArrayList<>(store.window());
-    this.second = new SecondLook(rpc, config, height());
+    this.crossCheck = new CrossCheck(rpc, config, height());
   }
 
   /** Starts the polling thread. It may be called only once. */
@@ -91,7 +91,7 @@ public final class ChainFollower implements AutoCloseable {
     }
     thread = Thread.ofVirtual().name("follow-" + config.name()).start(this::run);
     if (rpc.size() > 1) {
-      comparing = Thread.ofVirtual().name("compare-" + config.name()).start(second::run);
+      comparing = Thread.ofVirtual().name("compare-" + config.name()).start(crossCheck::run);
     }
   }
 
@@ -109,7 +109,7 @@ public final class ChainFollower implements AutoCloseable {
           progressed = step(rpc.heads().recent(config.pollInterval().dividedBy(2)));
           pause = config.pollInterval();
         } catch (RuntimeException | Error e) { // Catch Errors too: nothing restarts this thread.
-          trouble(e);
+          lastError(e);
           pause = Collections.min(List.of(pause.multipliedBy(2), PAUSE_MAX));
         }
         if (!isIdle) {
@@ -139,16 +139,16 @@ public final class ChainFollower implements AutoCloseable {
     }
   }
 
-  private void trouble(Throwable e) {
+  private void lastError(Throwable e) {
     Progress p = progress;
     String reason = String.valueOf(e.getMessage());
-    if (!reason.equals(p.trouble)) {
+    if (!reason.equals(p.lastError)) {
       LOG.warn("{}: {}; trying again", config.name(), reason);
       if (!(e instanceof RpcException || e instanceof FollowException)) {
         LOG.warn("{}: the handler or the store failed", config.name(), e);
       }
     }
-    progress = new Progress(p.height, p.head, p.atNanos, p.looked, reason);
+    progress = new Progress(p.height, p.head, p.atNanos, p.polled, reason);
   }
 
   /**
@@ -161,7 +161,7 @@ public final class ChainFollower implements AutoCloseable {
   }
 
   private boolean step(BlockHeader head) {
-    LookAhead found = look(head);
+    LookAhead found = readAhead(head);
     switch (found) {
       case LookAhead.Idle idle -> {}
       case LookAhead.Behind behind -> {}
@@ -173,7 +173,7 @@ public final class ChainFollower implements AutoCloseable {
   }
 
   /** Looks for new blocks. Sends no request if this head was already examined. */
-  private LookAhead look(BlockHeader head) {
+  private LookAhead readAhead(BlockHeader head) {
     String tip = window.isEmpty() ? "" : window.getLast().hash();
     Examined last = examined;
     if (head.hash().equals(tip)) {
@@ -200,7 +200,7 @@ public final class ChainFollower implements AutoCloseable {
         rpc.heads().isFast() && !window.isEmpty()
             ? reader.step(node, window.getLast(), head)
             : Optional.empty();
-    return step.orElseGet(() -> reader.look(node, window));
+    return step.orElseGet(() -> reader.readAhead(node, window));
   }
 
   /** Reads only the head block, and falls back to the general search after an error response. */
@@ -208,7 +208,7 @@ public final class ChainFollower implements AutoCloseable {
     try {
       return reader.child(node, head);
     } catch (RpcException.ErrorAnswer e) {
-      return reader.look(node, window);
+      return reader.readAhead(node, window);
     }
   }
 
@@ -227,7 +227,7 @@ public final class ChainFollower implements AutoCloseable {
             handler.onBlock(block.header(), block.logs(), tx);
           }
         });
-    second.delivered(blocks);
+    crossCheck.delivered(blocks);
     window.addAll(refs);
     while (window.size() > 1 && window.get(1).number() <= keepFrom) {
       window.removeFirst();
@@ -241,13 +241,13 @@ public final class ChainFollower implements AutoCloseable {
         toBlock,
         height());
     store.rollback(toBlock, tx -> handler.onRollback(toBlock, tx));
-    second.rolledBack(toBlock);
+    crossCheck.rolledBack(toBlock);
     window.removeIf(ref -> ref.number() > toBlock);
   }
 
   /** Cross-checks one range of delivered blocks, for tests that do not start the threads. */
   boolean compare() {
-    return second.look();
+    return crossCheck.poll();
   }
 
   /** Returns the last delivered height, or startBlock − 1. Only the polling thread may call it. */
@@ -271,9 +271,9 @@ public final class ChainFollower implements AutoCloseable {
    */
   public HealthReading health() {
     Progress p = progress;
-    if (!p.looked) {
+    if (!p.polled) {
       return HealthReading.down(
-          config.name() + ": no block read yet" + (p.trouble == null ? "" : ": " + p.trouble));
+          config.name() + ": no block read yet" + (p.lastError == null ? "" : ": " + p.lastError));
     }
     long ageMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - p.atNanos);
     if (ageMs > config.staleAfter().toMillis()) {
@@ -283,12 +283,12 @@ public final class ChainFollower implements AutoCloseable {
                   config.name(),
                   ageMs,
                   config.staleAfter().toMillis(),
-                  p.trouble == null ? "the follower is not running" : p.trouble));
+                  p.lastError == null ? "the follower is not running" : p.lastError));
     }
-    if (p.trouble != null) {
-      return HealthReading.degraded(config.name() + ": " + p.trouble);
+    if (p.lastError != null) {
+      return HealthReading.degraded(config.name() + ": " + p.lastError);
     }
-    String disagreement = second.trouble();
+    String disagreement = crossCheck.lastError();
     if (disagreement != null) {
       return HealthReading.degraded(disagreement);
     }

@@ -85,7 +85,7 @@ final class Broadcaster {
 
   private long returnsSeen;
   private BigInteger unminedWei = BigInteger.ZERO;
-  private @Nullable String trouble;
+  private @Nullable String lastError;
 
   Broadcaster(
       RpcEndpoints rpc,
@@ -103,8 +103,8 @@ final class Broadcaster {
   }
 
   /** Describes why a transaction cannot be mined, or returns null if there is no problem. */
-  @Nullable String trouble() {
-    return trouble;
+  @Nullable String lastError() {
+    return lastError;
   }
 
   /** The most that the unmined transactions can cost. */
@@ -124,14 +124,14 @@ final class Broadcaster {
   /** Whether another transaction should get a nonce now. */
   boolean hasRoom(View view) {
     return bids.size() < POOL_SLOTS_MIN
-        || (trouble == null
+        || (lastError == null
             && bids.values().stream().noneMatch(bid -> bid.crowdedAtNonce >= 0)
             && balance.wei(view).compareTo(unminedWei) > 0);
   }
 
   /** Rebroadcasts or reprices the unmined transactions, which must be ordered by nonce. */
   void keepAlive(List<JournalEntry> unmined, View view) {
-    trouble = null;
+    lastError = null;
     unminedWei = BigInteger.ZERO;
     if (isResendDue()) {
       returnsSeen = rpc.returns();
@@ -167,8 +167,8 @@ final class Broadcaster {
     unminedWei = unminedWei.add(costWei);
     boolean isCrowded = bid.refusal != null && nonce - view.nonce() >= POOL_SLOTS_MIN;
     bid.crowdedAtNonce = isCrowded ? view.nonce() : -1;
-    if (trouble == null && bid.refusal != null && !isCrowded) {
-      trouble = "transaction " + bid.attempt.hash() + " was not taken: " + bid.refusal.getMessage();
+    if (lastError == null && bid.refusal != null && !isCrowded) {
+      lastError = "transaction " + bid.attempt.hash() + " was not taken: " + bid.refusal.getMessage();
     }
   }
 
@@ -216,7 +216,7 @@ final class Broadcaster {
             && raises < RAISES_PER_BLOCK_MAX
             && bid.mayNeedHigherFee()
             // A higher fee cannot help while a lower nonce is stuck.
-            && trouble == null;
+            && lastError == null;
     Optional<Fees> fees =
         isOutbid || lacksBaseFee(bid, view) ? raisedFees(entry, bid, view) : Optional.empty();
     if (fees.isEmpty()) {
@@ -240,7 +240,7 @@ final class Broadcaster {
         lacksBaseFee(bid, view) ? BigInteger.ZERO : tips.afterTimeout(last.priority());
     Optional<Fees> fees = last.bumped(view.baseFee(), tipMin, config.maxFeePerGasCap());
     if (fees.isEmpty()) {
-      trouble =
+      lastError =
           "%s is not mined at %s wei per gas, and the cap of %s leaves no room for a fee increase (base fee %s)"
               .formatted(entry.intent().id(), last.max(), config.maxFeePerGasCap(), view.baseFee());
       return fees;

@@ -34,7 +34,7 @@ final class Dispatcher {
   private volatile BiPredicate<TxIntent, Long> gasPolicy = (_, _) -> true;
 
   private long gapSinceNanos = -1;
-  private @Nullable String trouble;
+  private @Nullable String lastError;
 
   Dispatcher(
       RpcEndpoints rpc,
@@ -58,8 +58,8 @@ final class Dispatcher {
   }
 
   /** Describes what prevents sending, or returns null if there is no problem. */
-  @Nullable String trouble() {
-    return trouble == null ? broadcaster.trouble() : trouble;
+  @Nullable String lastError() {
+    return lastError == null ? broadcaster.lastError() : lastError;
   }
 
   /**
@@ -67,7 +67,7 @@ final class Dispatcher {
    * the journal only once per round, because a transaction with an oracle report can be 200 kB.
    */
   int run(View view) {
-    trouble = null;
+    lastError = null;
     reopenVanished(view);
     List<JournalEntry> sent = journal.inState(State.SENT, config.inFlightMax());
     List<JournalEntry> unmined =
@@ -78,7 +78,7 @@ final class Dispatcher {
     GasOutlook gas =
         balance.update(view, firstFees(view, tips.lastKnown()), broadcaster.unminedWei());
     if (gas.isShort()) {
-      trouble =
+      lastError =
           unmined.size() == 1
               ? gas.shortfall(unmined.getFirst().intent().id())
               : gas.health().reason();
@@ -163,7 +163,7 @@ final class Dispatcher {
     } catch (RpcException.ErrorAnswer e) {
       boolean outOfGas = GasEstimator.isOutOfGas(e) && e.data().orElse("0x").equals("0x");
       if (!outOfGas && !e.isRevert()) {
-        trouble = intent.id() + " waits: " + e.getMessage();
+        lastError = intent.id() + " waits: " + e.getMessage();
         return 0;
       }
       return othersInFlight

@@ -241,9 +241,9 @@ public final class TransactionSender implements AutoCloseable {
       rpc.heads().keepAwake();
     }
     settleWaiting(view);
-    @Nullable String trouble = dispatcher.trouble();
+    @Nullable String lastError = dispatcher.lastError();
     health =
-        trouble == null
+        lastError == null
             ? HealthReading.up(
                 "sender of "
                     + signer.address()
@@ -251,7 +251,7 @@ public final class TransactionSender implements AutoCloseable {
                     + inFlight
                     + " in flight at block "
                     + view.head())
-            : HealthReading.degraded("sender of " + signer.address() + ": " + trouble);
+            : HealthReading.degraded("sender of " + signer.address() + ": " + lastError);
     return inFlight > 0 || !waiting.isEmpty() || !journal.inState(State.QUEUED, 1).isEmpty();
   }
 

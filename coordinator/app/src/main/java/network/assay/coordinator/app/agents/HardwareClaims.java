@@ -30,30 +30,30 @@ final class HardwareClaims {
   private HardwareClaims() {}
 
   /** Converts the claims, or throws {@link ProtocolException} if a value is out of range. */
-  static NodeClaims of(NodeHardware told) {
-    bound("cards", told.getCardsCount(), Hardware.CARDS_MAX);
-    bound("a TEE level", told.getTee(), 2);
-    bound("limits", told.getLimitsCount(), LIMITS_MAX);
-    bound("engines", told.getEnginesCount(), ENGINES_MAX);
-    bound("CPU models", told.getCpuModelsCount(), OfferService.MODELS_MAX);
-    text("a driver's version", told.getDriverVersion(), VERSION_CHARS_MAX);
-    told.getEnginesList().forEach(engine -> text("an engine", engine, VERSION_CHARS_MAX));
-    for (NodeCard card : told.getCardsList()) {
+  static NodeClaims of(NodeHardware reported) {
+    bound("cards", reported.getCardsCount(), Hardware.CARDS_MAX);
+    bound("a TEE level", reported.getTee(), 2);
+    bound("limits", reported.getLimitsCount(), LIMITS_MAX);
+    bound("engines", reported.getEnginesCount(), ENGINES_MAX);
+    bound("CPU models", reported.getCpuModelsCount(), OfferService.MODELS_MAX);
+    text("a driver's version", reported.getDriverVersion(), VERSION_CHARS_MAX);
+    reported.getEnginesList().forEach(engine -> text("an engine", engine, VERSION_CHARS_MAX));
+    for (NodeCard card : reported.getCardsList()) {
       text("a GPU's UUID", card.getUuid(), CARD_CHARS_MAX);
       text("a GPU's model", card.getModel(), CARD_CHARS_MAX);
       bound("a compute capability", card.getComputeCapability(), CAPABILITY_MAX);
       bound("a GPU's memory", card.getVramBytes(), VRAM_BYTES_MAX);
     }
     return new NodeClaims(
-        hardware(told).withLimits(Resources.fromKeys(told.getLimitsMap())),
-        told.getCardsList().stream().map(NodeCard::getUuid).toList(),
-        told.getDriverVersion(),
-        told.getEnginesList());
+        hardware(reported).withLimits(Resources.fromKeys(reported.getLimitsMap())),
+        reported.getCardsList().stream().map(NodeCard::getUuid).toList(),
+        reported.getDriverVersion(),
+        reported.getEnginesList());
   }
 
-  private static Hardware hardware(NodeHardware told) {
-    Tee tee = Tee.of(told.getTee());
-    List<NodeCard> equal = largestGroup(told.getCardsList());
+  private static Hardware hardware(NodeHardware reported) {
+    Tee tee = Tee.of(reported.getTee());
+    List<NodeCard> equal = largestGroup(reported.getCardsList());
     if (equal.isEmpty()) {
       return new Hardware("", 1, true, 0, 0, tee);
     }
@@ -61,12 +61,12 @@ final class HardwareClaims {
     return new Hardware(
             Hardware.family(first.getModel()),
             equal.size(),
-            told.getShared(),
+            reported.getShared(),
             first.getVramBytes(),
             first.getComputeCapability(),
             tee)
         .withCpuModels(
-            told.getCpuModelsList().stream()
+            reported.getCpuModelsList().stream()
                 .map(model -> Bytes32.of(model.toByteArray()))
                 .collect(Collectors.toSet()));
   }

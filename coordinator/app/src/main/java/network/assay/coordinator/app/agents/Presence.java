@@ -50,7 +50,7 @@ public final class Presence {
   public void gone(Address device) {
     offerService.hungUp(device);
     asked.hungUp(device);
-    tell(
+    announce(
         device,
         AWAY,
         "the device disconnected; if it does not reconnect before the deadline, the payment is"
@@ -63,27 +63,27 @@ public final class Presence {
     } catch (RuntimeException e) {
       LOG.info("device {} gets no new work until it publishes its offer again", device, e);
     }
-    tell(device, BACK, "the device is connected again");
+    announce(device, BACK, "the device is connected again");
   }
 
   /**
    * Adds a note about the connection change to the timeline of each of the device's jobs. Jobs that
    * already have the note are skipped, as another coordinator may have written it.
    */
-  private void tell(Address device, String phase, String text) {
+  private void announce(Address device, String phase, String text) {
     Note note = new Note(clockMs.getAsLong(), "coordinator", phase, text);
     try {
       List<Attempt> its =
           database.transaction(tx -> {
-            List<Attempt> told = new ArrayList<>();
+            List<Attempt> notified = new ArrayList<>();
             for (Attempt attempt : Jobs.assigned(tx, device)) {
               boolean wasAway = Notes.last(tx, attempt.jobId(), AWAY, BACK).equals(AWAY);
               if (wasAway != phase.equals(AWAY)) {
                 Notes.add(tx, attempt.jobId(), note);
-                told.add(attempt);
+                notified.add(attempt);
               }
             }
-            return told;
+            return notified;
           });
       notifier.publish(
           "job", its.stream().map(a -> JobIds.text(a.jobId())).collect(Collectors.toSet()));

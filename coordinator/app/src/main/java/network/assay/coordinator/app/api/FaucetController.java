@@ -36,7 +36,7 @@ public class FaucetController {
   FaucetResponse give(@JsonBody(bytesMax = 1_024) FaucetRequest body, HttpServletRequest request) {
     boolean withGas = !Boolean.TRUE.equals(body.dollarsOnly());
     List<String> transactions = faucet.give(body.address(), withGas, Upload.of(request).client());
-    BigInteger coins = withGas ? Faucet.COINS : BigInteger.ZERO;
+    BigInteger coins = withGas ? Faucet.GAS_WEI : BigInteger.ZERO;
     return new FaucetResponse(body.address(), Faucet.MONEY, coins, transactions);
   }
 }

@@ -39,7 +39,7 @@ public class StreamController {
   private static final int LINES_AT_ONCE = 500;
 
   /** The polling interval. Polling makes up for lost notifications and prevents proxy timeouts. */
-  private static final long LOOK_EVERY_MS = 2_000;
+  private static final long POLL_MS = 2_000;
 
   private final Database database;
   private final JobQueryService queries;
@@ -100,47 +100,47 @@ public class StreamController {
 
   /** Wakes a stream's thread when its job changes or the stream closes. */
   private static final class Waker implements ChangeNotifier.Listener {
-    private final Semaphore rung = new Semaphore(0);
+    private final Semaphore signal = new Semaphore(0);
     private volatile boolean closed;
     private volatile String jobId = "";
 
     @Override
     public void onChange(String topic, String id) {
       boolean ours = topic.equals("job") && (id.isEmpty() || id.equals(jobId));
-      if (ours && rung.availablePermits() == 0) {
-        rung.release();
+      if (ours && signal.availablePermits() == 0) {
+        signal.release();
       }
     }
 
     @Override
     public void onGap() {
-      rung.release();
+      signal.release();
     }
 
     void close() {
       closed = true;
-      rung.release();
+      signal.release();
     }
 
     boolean await() throws InterruptedException {
-      boolean heard = rung.tryAcquire(LOOK_EVERY_MS, TimeUnit.MILLISECONDS);
-      rung.drainPermits();
-      return heard;
+      boolean wasSignalled = signal.tryAcquire(POLL_MS, TimeUnit.MILLISECONDS);
+      signal.drainPermits();
+      return wasSignalled;
     }
   }
 
   private void run(Job job, long first, SseEmitter out, Waker listener) {
     try {
       long next = first;
-      StateEvent told = null;
+      StateEvent lastSent = null;
       Optional<Usage> used = Optional.empty();
       boolean caughtUp = false;
       while (!listener.closed && !stopping) {
         JobQueryService.Live live = queries.live(job);
         listener.jobId = JobIds.text(live.jobId());
-        if (!live.state().equals(told)) {
-          told = live.state();
-          out.send(event("state", told));
+        if (!live.state().equals(lastSent)) {
+          lastSent = live.state();
+          out.send(event("state", lastSent));
         }
         next = lines(live.jobId(), next, out);
         used = usage(live, used, out);
@@ -186,10 +186,10 @@ public class StreamController {
   }
 
   /** Sends the resource usage if it has changed, unless the job is finished. */
-  private Optional<Usage> usage(JobQueryService.Live live, Optional<Usage> told, SseEmitter out)
+  private Optional<Usage> usage(JobQueryService.Live live, Optional<Usage> lastSent, SseEmitter out)
       throws IOException {
     Optional<Usage> now = database.transaction(tx -> Usage.of(tx, live.jobId()));
-    if (now.isPresent() && !now.equals(told) && !live.over()) {
+    if (now.isPresent() && !now.equals(lastSent) && !live.over()) {
       out.send(event("usage", now.get()));
     }
     return now;

@@ -29,7 +29,7 @@ public final class Faucet {
   public static final BigInteger MONEY = BigInteger.valueOf(100_000_000);
 
   /** The gas given per request: 0.01 ETH in wei, enough for about twenty transactions. */
-  public static final BigInteger COINS = BigInteger.TEN.pow(16);
+  public static final BigInteger GAS_WEI = BigInteger.TEN.pow(16);
 
   private static final long HOUR_MS = 3_600_000;
 
@@ -108,7 +108,7 @@ public final class Faucet {
       throw RefusedException.notFound(
           "NO_SUCH_PAGE", "Only a development chain gives gas. Ask with dollarsOnly.");
     }
-    requireSpare(withGas ? COINS : BigInteger.ZERO);
+    requireSpare(withGas ? GAS_WEI : BigInteger.ZERO);
     long now = clockMs.getAsLong() / HOUR_MS;
     count(to, caller, now);
     String gift = " " + to.hex() + " " + now;
@@ -118,7 +118,7 @@ public final class Faucet {
       return List.of(hash(dollars));
     }
     CompletableFuture<TxOutcome> coins =
-        sender.submit(TxIntent.pay("faucet coins" + gift, to, COINS));
+        sender.submit(TxIntent.pay("faucet coins" + gift, to, GAS_WEI));
     return List.of(hash(dollars), hash(coins));
   }
 

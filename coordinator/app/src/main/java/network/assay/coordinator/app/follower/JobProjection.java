@@ -61,7 +61,7 @@ public final class JobProjection {
         tx, events.stream().filter(event -> ours.contains(event.jobId())).toList(), atS);
     FundedOrders.keep(
         tx, events.stream().filter(event -> !ours.contains(event.jobId())).toList(), atS);
-    tell(ours, tx);
+    notifyChanges(ours, tx);
   }
 
   /**
@@ -85,10 +85,10 @@ public final class JobProjection {
     for (long job : jobs) {
       Results.dropReceipt(tx, job);
     }
-    tell(jobs, tx);
+    notifyChanges(jobs, tx);
   }
 
-  private void tell(Set<Long> jobs, Transaction tx) {
+  private void notifyChanges(Set<Long> jobs, Transaction tx) {
     if (jobs.isEmpty()) {
       return;
     }

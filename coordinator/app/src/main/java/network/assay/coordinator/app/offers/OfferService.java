@@ -93,13 +93,13 @@ public final class OfferService {
   }
 
   /** Sets the listener that notifies other coordinators when a device's capacity is taken. */
-  public void onTaken(Consumer<Address> told) {
-    each(unitOffers -> unitOffers.onTaken(told));
+  public void onTaken(Consumer<Address> listener) {
+    each(unitOffers -> unitOffers.onTaken(listener));
   }
 
   /** Sets the listener that tells other coordinators when a quote's reservation starts or ends. */
-  public void onQuotes(Consumer<Collection<Bytes32>> told) {
-    each(unitOffers -> unitOffers.onQuotes(told));
+  public void onQuotes(Consumer<Collection<Bytes32>> listener) {
+    each(unitOffers -> unitOffers.onQuotes(listener));
   }
 
   /** Reloads a quote's capacity reservation after another coordinator has changed it. */

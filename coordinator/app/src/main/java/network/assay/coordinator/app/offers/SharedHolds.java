@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * keyed by the quote's digest. Two coordinators that quote the last capacity within milliseconds
  * may both reserve it. The first consumer to pay then gets it.
  *
- * <p>The caller must hold the offer book's lock, except for {@link #tell}, which writes to the
+ * <p>The caller must hold the offer book's lock, except for {@link #publish}, which writes to the
  * database.
  */
 final class SharedHolds {
@@ -41,7 +41,7 @@ final class SharedHolds {
   private final Map<Long, Bytes32> digests = BoundedMap.fifo(QUOTES_MAX);
   private final List<Row> fresh = new ArrayList<>();
   private final List<Bytes32> gone = new ArrayList<>();
-  private volatile Consumer<Collection<Bytes32>> told = changed -> {};
+  private volatile Consumer<Collection<Bytes32>> onChanged = changed -> {};
 
   SharedHolds(Database database, OfferBook book, LongSupplier clockMs) {
     this.database = database;
@@ -51,7 +51,7 @@ final class SharedHolds {
   }
 
   void onChange(Consumer<Collection<Bytes32>> listener) {
-    this.told = listener;
+    this.onChanged = listener;
   }
 
   private void freed(Hold hold) {
@@ -98,7 +98,7 @@ final class SharedHolds {
     gone.remove(digest); // Do not echo the change back to its sender.
   }
 
-  /** Returns and clears the local changes since the last call, for {@link #tell}. */
+  /** Returns and clears the local changes since the last call, for {@link #publish}. */
   Changes changes() {
     Changes out = new Changes(List.copyOf(fresh), Set.copyOf(gone));
     fresh.clear();
@@ -109,7 +109,7 @@ final class SharedHolds {
   record Changes(List<Row> fresh, Set<Bytes32> gone) {}
 
   /** Stores and announces the changes. A failure is only logged, as holds expire anyway. */
-  void tell(Changes changes) {
+  void publish(Changes changes) {
     Set<Bytes32> ended = changes.gone();
     List<Row> held = changes.fresh().stream().filter(row -> !ended.contains(row.digest())).toList();
     if (held.isEmpty() && ended.isEmpty()) {
@@ -124,7 +124,7 @@ final class SharedHolds {
     }
     List<Bytes32> all = new ArrayList<>(ended);
     held.forEach(row -> all.add(row.digest()));
-    told.accept(all);
+    onChanged.accept(all);
   }
 
   private static boolean write(Transaction tx, List<Row> held, Set<Bytes32> ended) {

@@ -55,12 +55,12 @@ final class UnitOffers {
     holds.stored().forEach(holds::adopt);
   }
 
-  void onTaken(Consumer<Address> told) {
-    this.taken = told;
+  void onTaken(Consumer<Address> listener) {
+    this.taken = listener;
   }
 
-  void onQuotes(Consumer<Collection<Bytes32>> told) {
-    holds.onChange(told);
+  void onQuotes(Consumer<Collection<Bytes32>> listener) {
+    holds.onChange(listener);
   }
 
   void hear(Bytes32 quote) {
@@ -158,7 +158,7 @@ final class UnitOffers {
       book.drop(holds.id(quote));
       changes = holds.changes();
     }
-    holds.tell(changes);
+    holds.publish(changes);
   }
 
   void remember(Bytes32 quote, Hold hold) {
@@ -167,7 +167,7 @@ final class UnitOffers {
       holds.add(quote, hold);
       changes = holds.changes();
     }
-    holds.tell(changes);
+    holds.publish(changes);
   }
 
   FairQueue queue(long reserveAfterMs) {
@@ -183,7 +183,7 @@ final class UnitOffers {
       }
       changes = holds.changes();
     }
-    holds.tell(changes);
+    holds.publish(changes);
     return out;
   }
 
@@ -223,7 +223,7 @@ final class UnitOffers {
     }
     try {
       take.take(offer);
-      holds.tell(changes);
+      holds.publish(changes);
       taken.accept(offer.offer().device());
     } catch (RuntimeException e) {
       synchronized (this) {

@@ -113,18 +113,18 @@ public final class OutboxWorker implements AutoCloseable {
       var _ =
           sender
               .send(claimed.entry().key(), claimed.entry().call())
-              .whenComplete((sent, trouble) ->
-                  Thread.startVirtualThread(() -> complete(claimed, sent, trouble)));
+              .whenComplete((sent, error) ->
+                  Thread.startVirtualThread(() -> complete(claimed, sent, error)));
     } catch (RuntimeException e) {
       inFlight.remove(claimed.entry().key());
       throw e;
     }
   }
 
-  private void complete(Claimed claimed, @Nullable Sent sent, @Nullable Throwable trouble) {
+  private void complete(Claimed claimed, @Nullable Sent sent, @Nullable Throwable error) {
     try {
       switch (sent) {
-        case null -> LOG.debug("{} stays due: {}", claimed.entry().key(), String.valueOf(trouble));
+        case null -> LOG.debug("{} stays due: {}", claimed.entry().key(), String.valueOf(error));
         case Included included -> done(claimed, included.txHash());
         case Failed failed -> failed(claimed, failed);
       }

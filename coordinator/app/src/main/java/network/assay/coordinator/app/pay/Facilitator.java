@@ -32,7 +32,7 @@ import tools.jackson.databind.node.ObjectNode;
  * so that it does not pay gas for third parties.
  */
 public final class Facilitator {
-  private static final Duration LOOK = Duration.ofMillis(40);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(40);
 
   private final Database database;
   private final Chain chain;
@@ -200,7 +200,7 @@ public final class Facilitator {
     while (end.filter(known -> known.state().equals("DUE")).isPresent()
         && System.nanoTime() < until) {
       try {
-        Thread.sleep(LOOK);
+        Thread.sleep(POLL_INTERVAL);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return end;

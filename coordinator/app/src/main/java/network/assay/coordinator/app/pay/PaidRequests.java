@@ -268,7 +268,7 @@ public final class PaidRequests {
     long start = System.nanoTime();
     long end = start + timeout.toNanos();
     while (true) {
-      Progress progress = follower.look(orderHash);
+      Progress progress = follower.poll(orderHash);
       if (!(progress instanceof Pending) || System.nanoTime() > end) {
         return progress;
       }

@@ -105,7 +105,7 @@ public final class PaymentFollower {
   public record Unusable(String transaction, String code, String message) implements Progress {}
 
   /** Advances a payment as far as is possible now, and returns its status. */
-  public Progress look(Bytes32 orderHash) {
+  public Progress poll(Bytes32 orderHash) {
     Payment payment = database.transaction(tx -> Payments.find(tx, orderHash)).orElseThrow();
     Optional<Outbox.End> end =
         database.transaction(tx -> Outbox.end(tx, PaymentService.key(orderHash)));
@@ -247,7 +247,7 @@ public final class PaymentFollower {
   /** Orders the jobs of payments that have arrived, and refunds the unused payments. */
   public void step() {
     for (Payment payment : database.transaction(tx -> Payments.paying(tx, AT_ONCE_MAX))) {
-      var _ = look(payment.orderHash());
+      var _ = poll(payment.orderHash());
     }
     long nowS = chain.nowS();
     database.transaction(tx -> dueForRefund(tx, nowS)).forEach(this::giveBack);

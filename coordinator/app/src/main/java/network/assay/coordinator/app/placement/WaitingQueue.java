@@ -46,7 +46,7 @@ public final class WaitingQueue {
   private final Placer placer;
   private final LongSupplier clockMs;
   private final FairQueue queue;
-  private List<Queued> told = List.of();
+  private List<Queued> published = List.of();
   private boolean isTold;
   private long servedAtMs = -1;
   private double eachMs = -1;
@@ -156,9 +156,9 @@ public final class WaitingQueue {
         now.add(new Queued(attempt.jobId(), new Place(position, estimateMs)));
       }
     }
-    if (!isTold || !now.equals(told)) {
+    if (!isTold || !now.equals(published)) {
       database.run(tx -> QueuePositions.put(tx, now));
-      told = now;
+      published = now;
       isTold = true;
     }
   }

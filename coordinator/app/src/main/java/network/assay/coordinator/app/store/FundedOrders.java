@@ -30,23 +30,23 @@ public final class FundedOrders {
    * Stores the events of jobs that are funded on chain but whose orders this coordinator has not
    * received. If another coordinator assigns such a job to a device, the job's events are deleted.
    */
-  public static void keep(Transaction tx, List<JobEvent> strangers, long atS) {
-    if (strangers.isEmpty()) {
+  public static void keep(Transaction tx, List<JobEvent> unknownOrders, long atS) {
+    if (unknownOrders.isEmpty()) {
       return;
     }
-    Set<Long> named = strangers.stream().map(JobEvent::jobId).collect(Collectors.toSet());
+    Set<Long> named = unknownOrders.stream().map(JobEvent::jobId).collect(Collectors.toSet());
     Set<Long> joined =
-        strangers.stream()
+        unknownOrders.stream()
             .filter(event -> event.name().equals("JobAssigned"))
             .map(JobEvent::jobId)
             .collect(Collectors.toSet());
     Set<Long> kept = new HashSet<>(of(tx, named));
-    strangers.stream()
+    unknownOrders.stream()
         .filter(event -> event.name().equals("JobFunded"))
         .forEach(event -> kept.add(event.jobId()));
     kept.removeAll(joined);
     ChainEvents.insert(
-        tx, strangers.stream().filter(event -> kept.contains(event.jobId())).toList(), atS);
+        tx, unknownOrders.stream().filter(event -> kept.contains(event.jobId())).toList(), atS);
     if (!joined.isEmpty()) {
       tx.sql("DELETE FROM chain_events WHERE job_id=ANY(?)")
           .param(joined.toArray(Long[]::new))

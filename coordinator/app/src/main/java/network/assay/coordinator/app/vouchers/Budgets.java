@@ -32,7 +32,7 @@ import network.assay.coordinator.pay.SessionPayment;
 public final class Budgets {
   private static final long WAIT_BLOCKS = 5;
   private static final long WAIT_MIN_S = 30;
-  private static final Duration LOOK = Duration.ofMillis(40);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(40);
 
   private final Database database;
   private final Chain chain;
@@ -129,7 +129,7 @@ public final class Budgets {
 
   private static void pause() {
     try {
-      Thread.sleep(LOOK);
+      Thread.sleep(POLL_INTERVAL);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw RefusedException.unavailable("STOPPING", "The coordinator is stopping. Try again.");

@@ -32,7 +32,7 @@ public final class PaidSessions implements SessionScheme {
   /** The timeout for opening a session. It equals the lifetime of the session's Order. */
   private static final Duration WAIT = Duration.ofMinutes(4);
 
-  private static final Duration LOOK = Duration.ofMillis(40);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(40);
 
   private final PaymentSessionService sessionService;
   private final SessionCounter counter;
@@ -102,7 +102,7 @@ public final class PaidSessions implements SessionScheme {
     Session now = sessionService.opened(session);
     while (now.state() == State.OPENING && System.nanoTime() < end) {
       try {
-        Thread.sleep(LOOK);
+        Thread.sleep(POLL_INTERVAL);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return now;

@@ -66,7 +66,7 @@ public final class SessionKeeper {
     for (Session session : live) {
       Session now = sessionService.opened(session);
       if (now.state() == State.OPEN) {
-        look(now, nowS, owed);
+        inspect(now, nowS, owed);
       }
     }
     if (!owed.isEmpty()) {
@@ -74,7 +74,7 @@ public final class SessionKeeper {
     }
   }
 
-  private void look(Session session, long nowS, List<Owed> owed) {
+  private void inspect(Session session, long nowS, List<Owed> owed) {
     RateFacts job = chain.metered().orElseThrow().job(session.jobId());
     if (job.state() == JobState.NONE) {
       // A reorg dropped the session's opening transaction. That transaction is resent, but can fail

@@ -84,7 +84,7 @@ public class FaucetTest {
   void itLeavesGasForSales() {
     assertThatThrownBy(() -> withBalance(49_999).give(TestParties.address(1), false, "caller"))
         .hasMessageContaining("for sales");
-    Faucet faucet = withBalance(Faucet.COINS.longValueExact());
+    Faucet faucet = withBalance(Faucet.GAS_WEI.longValueExact());
     assertThatThrownBy(() -> faucet.give(TestParties.address(1), true, "caller"))
         .hasMessageContaining("for sales");
     assertThat(sent).isEmpty();

@@ -31,18 +31,18 @@ import network.assay.coordinator.client.ReplicaOrders;
 public final class AuditedJobs {
   private final BookFile file;
   private final AuditRule rule;
-  private final Consumer<String> told;
+  private final Consumer<String> notices;
   private final OwnerCheck check;
 
   /**
    * @param orders the folder of the consumer's orders, which also holds the audit history
-   * @param told receives progress messages for the user
+   * @param notices receives progress messages for the user
    * @param check verifies the providers that the coordinator reports for devices
    */
-  public AuditedJobs(Path orders, AuditRule rule, Consumer<String> told, OwnerCheck check) {
+  public AuditedJobs(Path orders, AuditRule rule, Consumer<String> notices, OwnerCheck check) {
     this.file = new BookFile(orders);
     this.rule = rule;
-    this.told = told;
+    this.notices = notices;
     this.check = check;
   }
 
@@ -56,11 +56,11 @@ public final class AuditedJobs {
       ConsumerClient client, JobRequest request, Duration limit, Consumer<JobStatus> progress) {
     Task task = Task.of(request.triedAtMost(1));
     BigInteger left = rule.left(file.read(), request.priceMax()).max(BigInteger.ZERO);
-    told.accept(
+    notices.accept(
         "the test budget has %s left: %d %% of the cost of your jobs, with an advance for 100 jobs"
             .formatted(Units.dollars(left), rule.sharePercent()));
-    Market market = new ClientMarket(client, limit, progress, told, check);
-    return new Auditor(market, file, rule, Seeds::next, told).run(task).ordered().order();
+    Market market = new ClientMarket(client, limit, progress, notices, check);
+    return new Auditor(market, file, rule, Seeds::next, notices).run(task).ordered().order();
   }
 
   /** Adds random bytes to a replicated request's input, so that it can be reused as a test. */

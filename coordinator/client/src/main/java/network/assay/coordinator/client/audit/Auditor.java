@@ -33,23 +33,23 @@ final class Auditor {
   private final BookFile file;
   private final AuditRule rule;
   private final Supplier<Bytes32> seeds;
-  private final Consumer<String> told;
+  private final Consumer<String> notices;
 
   /**
    * @param seeds supplies fresh secret random values
-   * @param told receives progress messages for the user
+   * @param notices receives progress messages for the user
    */
   Auditor(
       Market market,
       BookFile file,
       AuditRule rule,
       Supplier<Bytes32> seeds,
-      Consumer<String> told) {
+      Consumer<String> notices) {
     this.market = market;
     this.file = file;
     this.rule = rule;
     this.seeds = seeds;
-    this.told = told;
+    this.notices = notices;
   }
 
   /**
@@ -116,7 +116,7 @@ final class Auditor {
 
   private Optional<Delivered> trust(Task task, Address owner, boolean isShort) {
     if (isShort) {
-      told.accept("the test budget is spent: " + owner + " goes untested");
+      notices.accept("the test budget is spent: " + owner + " goes untested");
     }
     Optional<Delivered> delivered = market.order(task.salted(), owner).flatMap(market::delivery);
     delivered.ifPresent(result -> {
@@ -132,7 +132,7 @@ final class Auditor {
 
   /** Tests a provider with an earlier task. Returns false if it fails or does not deliver. */
   private boolean test(Task task, Address owner, Bytes32 work) {
-    Bench bench = new Bench(market, file, told, task.kind(), work);
+    Bench bench = new Bench(market, file, notices, task.kind(), work);
     Optional<Delivered> result =
         bench.ask(task.with(file.input(work)), owner).flatMap(bench::answer);
     if (result.isEmpty()) {
@@ -144,7 +144,7 @@ final class Auditor {
       return false;
     }
     bench.pay(result.get());
-    told.accept(owner + " passed a test");
+    notices.accept(owner + " passed a test");
     return true;
   }
 
@@ -160,12 +160,12 @@ final class Auditor {
     others.remove(owner);
     if (others.isEmpty()) {
       if (isStranger) {
-        told.accept(owner + " is skipped: there is no second owner to compare with");
+        notices.accept(owner + " is skipped: there is no second owner to compare with");
         return Optional.empty();
       }
       return trust(task, owner, false);
     }
-    Bench bench = new Bench(market, file, told, task.kind(), task.work());
+    Bench bench = new Bench(market, file, notices, task.kind(), task.work());
     Optional<Ordered> first = bench.ask(task.salted(), owner);
     if (first.isEmpty()) {
       return Optional.empty();
@@ -239,7 +239,7 @@ final class Auditor {
             .collect(Collectors.joining(", "));
     if (paid > 0) {
       if (results.size() > 1) {
-        told.accept("the result is doubtful: these owners give different files: " + who);
+        notices.accept("the result is doubtful: these owners give different files: " + who);
       }
       isTheJob(results.getFirst());
       return Optional.of(results.getFirst());
@@ -251,7 +251,7 @@ final class Auditor {
               + who
               + ". None is paid. Check that the program is deterministic, or pay one with 'job accept ORDER'.");
     }
-    results.forEach(result -> told.accept(who + " is not paid: no other owner responded"));
+    results.forEach(result -> notices.accept(who + " is not paid: no other owner responded"));
     return Optional.empty();
   }
 }

@@ -14,14 +14,14 @@ import network.assay.coordinator.client.audit.Market.Ordered;
 final class Bench {
   private final Market market;
   private final BookFile file;
-  private final Consumer<String> told;
+  private final Consumer<String> notices;
   private final Bytes32 kind;
   private final Bytes32 work;
 
-  Bench(Market market, BookFile file, Consumer<String> told, Bytes32 kind, Bytes32 work) {
+  Bench(Market market, BookFile file, Consumer<String> notices, Bytes32 kind, Bytes32 work) {
     this.market = market;
     this.file = file;
-    this.told = told;
+    this.notices = notices;
     this.kind = kind;
     this.work = work;
   }
@@ -81,7 +81,7 @@ final class Bench {
     evidence.put("answer", result.answer().hex());
     evidence.put("agreed", agreed.hex());
     evidence.put("work", work.hex());
-    told.accept(
+    notices.accept(
         "%s answered wrongly: %s, and gets no further order of yours; %s"
             .formatted(
                 ordered.owner(),

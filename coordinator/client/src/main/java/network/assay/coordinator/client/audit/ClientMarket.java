@@ -27,19 +27,19 @@ final class ClientMarket implements Market {
   private final ConsumerClient client;
   private final long endNanos;
   private final Consumer<JobStatus> progress;
-  private final Consumer<String> told;
+  private final Consumer<String> notices;
   private final OwnerCheck check;
 
   ClientMarket(
       ConsumerClient client,
       Duration limit,
       Consumer<JobStatus> progress,
-      Consumer<String> told,
+      Consumer<String> notices,
       OwnerCheck check) {
     this.client = client;
     this.endNanos = System.nanoTime() + limit.toNanos();
     this.progress = progress;
-    this.told = told;
+    this.notices = notices;
     this.check = check;
   }
 
@@ -65,7 +65,7 @@ final class ClientMarket implements Market {
       return Optional.of(client.quote(request.ownedBy(owners)));
     } catch (ConsumerException e) {
       if (e.reason().equals("NO_OFFER") && !owners.equals(request.hardware().owners())) {
-        told.accept(e.getMessage());
+        notices.accept(e.getMessage());
         return Optional.empty();
       }
       throw e;
@@ -108,12 +108,12 @@ final class ClientMarket implements Market {
     try {
       return Optional.of(client.delivered(order, jobId));
     } catch (ProtocolException e) {
-      told.accept("job %s delivered an invalid result: %s".formatted(jobId, e.getMessage()));
+      notices.accept("job %s delivered an invalid result: %s".formatted(jobId, e.getMessage()));
     } catch (ConsumerException e) {
       if (!e.reason().equals("BAD_RESULT")) {
         throw e;
       }
-      told.accept("job " + jobId + ": " + e.getMessage());
+      notices.accept("job " + jobId + ": " + e.getMessage());
     }
     return Optional.empty();
   }

@@ -182,7 +182,7 @@ public final class ChallengeLoop implements AutoCloseable {
       LOG.info("slot {}: {}", of, said.finding().describe());
       if (said.finding().holds()) {
         remember(said);
-        Thread.ofVirtual().start(() -> tell(said, of));
+        Thread.ofVirtual().start(() -> announce(said, of));
       }
     } finally {
       turn.end();
@@ -193,7 +193,7 @@ public final class ChallengeLoop implements AutoCloseable {
    * Sends a passed challenge's results to the coordinator, with a limited number of retries. It
    * runs in its own thread, so that it does not delay the next challenge.
    */
-  private void tell(ChallengeAnswer.Said said, long of) {
+  private void announce(ChallengeAnswer.Said said, long of) {
     for (int i = 0; i < TELLS_MAX && !closed && slot == of; i++) {
       try {
         coordinator.confirmed(said);

@@ -116,7 +116,7 @@ final class AuditFailures {
       guard.failed(served.get());
       remember(request, reason);
       onModel.accept(served.get().session().model());
-      tell(request, explain(request, reason, Units.dollars(served.get().response().amount())));
+      announce(request, explain(request, reason, Units.dollars(served.get().response().amount())));
     }
   }
 
@@ -153,7 +153,7 @@ final class AuditFailures {
       }
     }
     forfeited = forfeited.add(forfeit.total());
-    tell(
+    announce(
         forfeit.request(),
         "The failed audit of %s (%s) cost %s."
             .formatted(
@@ -175,7 +175,7 @@ final class AuditFailures {
   }
 
   /** An honest engine gives a less precise answer now and then, so health does not report one. */
-  private void tell(Bytes32 request, String text) {
+  private void announce(Bytes32 request, String text) {
     LOG.warn("{}", text);
     if (!Assessment.LESS_PRECISE.equals(reasons.get(request)) || !context.params().clears()) {
       latest = Optional.of(new Notice(text, context.monotonicMs()));

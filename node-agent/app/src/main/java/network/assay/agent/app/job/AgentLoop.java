@@ -49,8 +49,8 @@ public final class AgentLoop implements AutoCloseable {
   private final TaskGroup tasks = new TaskGroup("agent");
   private final JobBook book;
   private volatile Reading reading = new Reading(0, 0, 0);
-  private volatile String chainTrouble = "the chain has not been read yet";
-  private volatile String coordinatorTrouble = "";
+  private volatile String chainError = "the chain has not been read yet";
+  private volatile String coordinatorError = "";
 
   /**
    * Creates the loop without starting it.
@@ -118,8 +118,8 @@ public final class AgentLoop implements AutoCloseable {
     try {
       ports.coordinator().watch(this::take, this::asked, this::forgotten);
     } catch (PortException | RuntimeException e) {
-      coordinatorTrouble = String.valueOf(e.getMessage());
-      offers.forEach(OfferPublisher::tellAgain);
+      coordinatorError = String.valueOf(e.getMessage());
+      offers.forEach(OfferPublisher::republish);
       throw e;
     }
   }
@@ -127,7 +127,7 @@ public final class AgentLoop implements AutoCloseable {
   /** Renews the offer. Success shows that the coordinator is reachable, even without jobs. */
   private void renew(OfferPublisher publisher) throws PortException {
     if (publisher.renew(reading.chainTimeS())) {
-      coordinatorTrouble = "";
+      coordinatorError = "";
     }
   }
 
@@ -139,16 +139,16 @@ public final class AgentLoop implements AutoCloseable {
   private void look() throws PortException {
     try {
       readChainTime();
-      chainTrouble = "";
+      chainError = "";
     } catch (PortException e) {
-      chainTrouble = String.valueOf(e.getMessage());
+      chainError = String.valueOf(e.getMessage());
       throw e;
     }
     book.look();
   }
 
   private void take(Assignment assignment) {
-    coordinatorTrouble = "";
+    coordinatorError = "";
     try {
       Optional<String> left = book.offerAssignment(assignment);
       left.ifPresent(
@@ -164,7 +164,7 @@ public final class AgentLoop implements AutoCloseable {
 
   /** Accepts or declines an order that is not on chain yet, without blocking the caller. */
   private void asked(Assignment assignment) {
-    coordinatorTrouble = "";
+    coordinatorError = "";
     tasks.execute(() -> {
       String job = JobIds.text(assignment.jobId());
       try {
@@ -206,7 +206,7 @@ public final class AgentLoop implements AutoCloseable {
 
   /** Returns the problem that prevents all work, or an empty string if there is none. */
   public String trouble() {
-    return chainTrouble.isEmpty() ? coordinatorTrouble : chainTrouble;
+    return chainError.isEmpty() ? coordinatorError : chainError;
   }
 
   /** Stops all tasks. Unfinished jobs resume at the next start. */

@@ -62,7 +62,7 @@ public final class JobBook {
   private final ExecutorService executor;
   private final Supplier<Moment> now;
   private final Map<Long, JobDriver> drivers = new ConcurrentHashMap<>();
-  private final Map<Long, Moment> lastLooks = new ConcurrentHashMap<>();
+  private final Map<Long, Moment> lastPolls = new ConcurrentHashMap<>();
 
   /** The jobs that this device has accepted in advance, and that are not on chain yet. */
   private final Map<Long, Promise> promises = new ConcurrentHashMap<>();
@@ -294,7 +294,7 @@ public final class JobBook {
     if (!drivers.values().stream().allMatch(this::mayRest)) {
       ports.chain().keepAwake();
     }
-    lastLooks.keySet().retainAll(drivers.keySet());
+    lastPolls.keySet().retainAll(drivers.keySet());
     drivers.values().stream().filter(this::isLookDue).forEach(this::look);
   }
 
@@ -317,7 +317,7 @@ public final class JobBook {
 
   /** Returns whether to poll the job's state now. A slow chain is polled about once per block. */
   private boolean isLookDue(JobDriver driver) {
-    Moment last = lastLooks.get(driver.job().jobId());
+    Moment last = lastPolls.get(driver.job().jobId());
     Moment current = now.get();
     if (last != null && mayRest(driver)) {
       return current.chainTimeS() - last.chainTimeS() >= ports.chain().waitingPauseS();
@@ -333,7 +333,7 @@ public final class JobBook {
     try {
       Moment asked = now.get();
       driver.post(new Event.ChainSeen(ports.chain().facts(driver.job().ticket())));
-      lastLooks.put(driver.job().jobId(), asked);
+      lastPolls.put(driver.job().jobId(), asked);
     } catch (PortException e) {
       LOG.debug(
           "job {}: the chain was not read: {}", JobIds.text(driver.job().jobId()), e.getMessage());

@@ -101,11 +101,11 @@ final class JobDriver {
     if (step.job().phase() != job.phase() || !step.job().note().equals(job.note())) {
       ports.journal().phase(job.jobId(), step.job().phase(), step.job().note());
       LOG.info("job {}: {} {}", JobIds.text(job.jobId()), step.job().phase(), step.job().note());
-      tellCoordinator(step.job(), progress(step.job()));
+      notifyCoordinator(step.job(), progress(step.job()));
     } else if (job.phase() == Phase.COMMITTED
         && job.reveals().isEmpty()
         && !step.job().reveals().isEmpty()) {
-      tellCoordinator(step.job(), "OPENING");
+      notifyCoordinator(step.job(), "OPENING");
     }
     job = step.job();
     Set<String> wanted = new HashSet<>();
@@ -180,7 +180,7 @@ final class JobDriver {
     }
   }
 
-  private void tellCoordinator(AgentJob next, String phase) {
+  private void notifyCoordinator(AgentJob next, String phase) {
     String message = next.note().length() > 512 ? next.note().substring(0, 512) : next.note();
     try {
       executor.execute(() -> {

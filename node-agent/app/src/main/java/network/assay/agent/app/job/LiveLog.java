@@ -50,7 +50,7 @@ final class LiveLog implements AutoCloseable {
   private final AtomicReference<@Nullable Counters> used = new AtomicReference<>();
   private final Deque<LogLine> waiting = new ArrayDeque<>();
   private final CountDownLatch ended = new CountDownLatch(1);
-  private final Thread teller;
+  private final Thread sender;
   private final List<String> lastLines = new CopyOnWriteArrayList<>();
   private volatile long nextSeq;
   private volatile boolean rotates;
@@ -66,7 +66,7 @@ final class LiveLog implements AutoCloseable {
     this.jobId = jobId;
     this.coordinator = coordinator;
     this.clock = clock;
-    this.teller = Thread.ofVirtual().name("agent-log-" + JobIds.text(jobId)).start(this::tell);
+    this.sender = Thread.ofVirtual().name("agent-log-" + JobIds.text(jobId)).start(this::sendLoop);
   }
 
   /** Makes the log rotate: at the line limit it drops the oldest unsent lines, not the newest. */
@@ -121,7 +121,7 @@ final class LiveLog implements AutoCloseable {
     }
   }
 
-  private void tell() {
+  private void sendLoop() {
     int failedAfterEnd = 0;
     while (failedAfterEnd < ATTEMPTS_AFTER_END) {
       boolean over = ended.getCount() == 0;
@@ -149,7 +149,7 @@ final class LiveLog implements AutoCloseable {
       }
       if (!lines.isEmpty()) {
         coordinator.log(jobId, lines.stream().map(this::sealed).toList());
-        told(lines.getLast().seq());
+        markSent(lines.getLast().seq());
       }
       reachable = true;
       return true;
@@ -166,7 +166,7 @@ final class LiveLog implements AutoCloseable {
     }
   }
 
-  private void told(long lastSeq) {
+  private void markSent(long lastSeq) {
     synchronized (waiting) {
       while (!waiting.isEmpty() && waiting.element().seq() <= lastSeq) {
         LogLine _ = waiting.remove();
@@ -180,10 +180,10 @@ final class LiveLog implements AutoCloseable {
     lastLines.forEach(text -> say(nextSeq, "stderr", text));
     ended.countDown();
     try {
-      if (rotates && !teller.join(BACKLOG_TIMEOUT) && reachable) {
+      if (rotates && !sender.join(BACKLOG_TIMEOUT) && reachable) {
         keepNewest(LogLine.AT_ONCE_MAX);
       }
-      boolean _ = teller.join(FLUSH_TIMEOUT);
+      boolean _ = sender.join(FLUSH_TIMEOUT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -22,14 +22,14 @@ import org.slf4j.LoggerFactory;
 final class LogTail implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogTail.class);
 
-  private static final long LOOK_MS = 200;
+  private static final long POLL_MS = 200;
 
   /** The number of log polls between two readings of the usage counters. */
   private static final int COUNT_EVERY = 10;
 
   private static final int CHUNK_BYTES = 64 * 1024;
   private static final byte[] CUT = "…".getBytes(StandardCharsets.UTF_8);
-  private static final int PARTS_PER_LOOK = 2;
+  private static final int PARTS_PER_POLL = 2;
   private static final long REDRAW_NS = 5_000_000_000L;
 
   /** The timeout of the final read. The log's size is bounded, so only a hung sandbox hits it. */
@@ -61,25 +61,25 @@ final class LogTail implements AutoCloseable {
   }
 
   private void follow() {
-    for (int looks = 1; !over; looks++) {
-      look();
-      if (looks % COUNT_EVERY == 0) {
+    for (int polls = 1; !over; polls++) {
+      poll();
+      if (polls % COUNT_EVERY == 0) {
         log.uses(sandbox.counters(run));
       }
       try {
-        Thread.sleep(LOOK_MS);
+        Thread.sleep(POLL_MS);
       } catch (InterruptedException e) {
         // An interrupt means that close() was called. Read the log one last time.
         over = true;
       }
     }
-    look();
+    poll();
     if (line.size() > 0) {
       endLine();
     }
   }
 
-  private void look() {
+  private void poll() {
     try {
       if (rotates) {
         readRotating();
@@ -105,7 +105,7 @@ final class LogTail implements AutoCloseable {
 
   /** Reads new log bytes. While the job runs, each poll's amount is limited, to save CPU time. */
   private void readRotating() throws IOException {
-    for (int parts = 0; parts < PARTS_PER_LOOK || over; parts++) {
+    for (int parts = 0; parts < PARTS_PER_POLL || over; parts++) {
       Sandbox.LogPart part = sandbox.log(run, read);
       if (part.bytes().length == 0) {
         return;

@@ -158,7 +158,7 @@ public final class OfferPublisher {
   }
 
   /** Makes {@link #renew} republish the offer, for example after a coordinator outage. */
-  public void tellAgain() {
+  public void republish() {
     forgotten = true;
   }
 
@@ -169,9 +169,9 @@ public final class OfferPublisher {
    */
   public boolean renew(long chainTimeS) throws PortException {
     try {
-      boolean told = draining.getAsBoolean() ? withdraw(chainTimeS) : publish(chainTimeS);
+      boolean wasSent = draining.getAsBoolean() ? withdraw(chainTimeS) : publish(chainTimeS);
       trouble = "";
-      return told;
+      return wasSent;
     } catch (PortException e) {
       trouble = String.valueOf(e.getMessage());
       throw e;
@@ -196,7 +196,7 @@ public final class OfferPublisher {
     if (withdrawn && !forgotten) {
       return false;
     }
-    tell(signer.offer(offer(chainTimeS, 0, price.get())), 0);
+    submit(signer.offer(offer(chainTimeS, 0, price.get())), 0);
     standing = null;
     withdrawn = true;
     return true;
@@ -218,12 +218,12 @@ public final class OfferPublisher {
         && chainTimeS <= known.message().expiry() - terms.ttlS() / 2) {
       boolean due = forgotten || nowMs - publishedMs >= REPUBLISH_MS;
       if (due) {
-        tell(known, nowMs);
+        submit(known, nowMs);
       }
       return due;
     }
     Signed<Offer> fresh = signer.offer(offer(chainTimeS, concurrentMax, asked));
-    tell(fresh, nowMs);
+    submit(fresh, nowMs);
     standing = fresh;
     LOG.info(
         "offer {} is valid until {}",
@@ -232,7 +232,7 @@ public final class OfferPublisher {
     return true;
   }
 
-  private void tell(Signed<Offer> offer, long nowMs) throws PortException {
+  private void submit(Signed<Offer> offer, long nowMs) throws PortException {
     forgotten = false;
     List<Bytes32> ready = ready();
     NodeHardware current = offeredHardware();

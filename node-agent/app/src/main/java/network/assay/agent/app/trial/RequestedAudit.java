@@ -25,7 +25,7 @@ final class RequestedAudit {
   private boolean uploaded;
   private Optional<SignedStruct> proof = Optional.empty();
   private Optional<OracleResult> result;
-  private String trouble = "no result in time";
+  private String lastError = "no result in time";
 
   RequestedAudit(TrialCommittee committee, TrialCommittee.Listing listing, TrialAnswer answer) {
     this.committee = committee;
@@ -44,7 +44,7 @@ final class RequestedAudit {
   }
 
   OracleResult result() {
-    return result.orElseGet(() -> OracleResult.missing(oracle, trouble));
+    return result.orElseGet(() -> OracleResult.missing(oracle, lastError));
   }
 
   /** The result about this answer that the oracle has signed. */
@@ -72,9 +72,9 @@ final class RequestedAudit {
         result = Optional.of(read(state));
       }
     } catch (PortException e) {
-      trouble = String.valueOf(e.getMessage());
+      lastError = String.valueOf(e.getMessage());
       if (Status.fromThrowable(e).getCode() == Status.Code.INVALID_ARGUMENT) {
-        result = Optional.of(OracleResult.missing(oracle, trouble));
+        result = Optional.of(OracleResult.missing(oracle, lastError));
       }
     }
   }

@@ -27,18 +27,18 @@ public final class EngineMultiplier implements Multiplier, AutoCloseable {
 
   private final MatrixEngine engine;
   private final MatrixEngine processor = new JavaEngine();
-  private final Consumer<String> trouble;
+  private final Consumer<String> errors;
   private final long productsPerS;
 
   /**
    * Creates the multiplier and briefly measures the engine's speed.
    *
    * @param nanoTime a monotonic clock
-   * @param trouble receives a message whenever the engine fails
+   * @param errors receives a message whenever the engine fails
    */
-  public EngineMultiplier(MatrixEngine engine, LongSupplier nanoTime, Consumer<String> trouble) {
+  public EngineMultiplier(MatrixEngine engine, LongSupplier nanoTime, Consumer<String> errors) {
     this.engine = engine;
-    this.trouble = trouble;
+    this.errors = errors;
     this.productsPerS = measure(nanoTime);
   }
 
@@ -103,7 +103,7 @@ public final class EngineMultiplier implements Multiplier, AutoCloseable {
     try {
       return engine.multiply(operands, rows);
     } catch (EngineException e) {
-      trouble.accept(engine.describe() + " failed, so the CPU is used instead: " + e.getMessage());
+      errors.accept(engine.describe() + " failed, so the CPU is used instead: " + e.getMessage());
       return processor.multiply(operands, rows);
     }
   }

@@ -129,7 +129,7 @@ final class Relay implements AutoCloseable {
   public void close() {
     // Close the connections twice, to catch those accepted during the first pass. Any later
     // connection ends with the container.
-    for (int look = 0; look < 2; look++) {
+    for (int pass = 0; pass < 2; pass++) {
       open.forEach(this::drop);
     }
     try {

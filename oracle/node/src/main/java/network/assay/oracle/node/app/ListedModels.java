@@ -19,13 +19,13 @@ final class ListedModels {
 
   private ListedModels() {}
 
-  static void tell(AssayContracts contracts) {
+  static void log(AssayContracts contracts) {
     for (ModelId model : ModelRegistry.available()) {
-      Band.of(model.precision()).ifPresent(band -> tell(contracts, model, band));
+      Band.of(model.precision()).ifPresent(band -> log(contracts, model, band));
     }
   }
 
-  private static void tell(AssayContracts contracts, ModelId model, Band band) {
+  private static void log(AssayContracts contracts, ModelId model, Band band) {
     CheckResult found =
         ModelCheck.run(
             contracts,

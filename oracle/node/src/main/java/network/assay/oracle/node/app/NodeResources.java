@@ -108,11 +108,11 @@ public record NodeResources(
       AssayContracts contracts = new AssayContracts(rpc, deployment);
       LogArchive archive = new LogArchive(rpc);
       archive.keepIn(archiveFolder(config));
-      ListedModels.tell(contracts);
+      ListedModels.log(contracts);
       store.migrate(GasStore.COMPONENT, GasStore.STEPS);
       AccountMonitor watch =
           new AccountMonitor(
-              AccountMonitor.Eye.on(rpc, contracts, key.address(), payer.address()),
+              AccountMonitor.Queries.on(rpc, contracts, key.address(), payer.address()),
               store,
               payer.address(),
               config.gas().perDayMaxGwei().map(NodeResources::wei),

@@ -120,14 +120,14 @@ public interface Chain extends ChainRecord, AutoCloseable {
    * Requests that the chain be polled no later than this chain time, even if the node is idle. The
    * request expires when the next block is seen.
    */
-  default void lookAt(long timeS) {}
+  default void pollAt(long timeS) {}
 
   /** Requests a poll of the chain whenever chain time reaches a multiple of this period. */
-  default void lookEvery(long periodS) {}
+  default void pollEvery(long periodS) {}
 
   /** Requests that the next block be polled at the normal rate instead of the idle rate. */
-  default void lookSoon() {
-    lookAt(0);
+  default void pollSoon() {
+    pollAt(0);
   }
 
   /**

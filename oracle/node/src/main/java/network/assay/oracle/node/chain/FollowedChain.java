@@ -262,14 +262,14 @@ public final class FollowedChain implements Chain, ChainHandler {
       Optional<AssayEvent> event = readable(log);
       if (event.isPresent()) {
         table.put(tx, log, event.get(), header.timestampS());
-        tell(tx, header, event.get());
+        dispatch(tx, header, event.get());
         Place place = new Place(header.number(), header.timestampS(), log.transactionHash());
         observers.forEach(observer -> observer.onEvent(tx, place, event.get()));
       }
     }
     ChainTable.putHead(tx, now);
     head = now;
-    periodsS.forEach(periodS -> lookAt((now.timestampS() / periodS + 1) * periodS));
+    periodsS.forEach(periodS -> pollAt((now.timestampS() / periodS + 1) * periodS));
     listener().onHead(now);
     observers.forEach(observer -> observer.onHead(now));
     confirm(now.block());
@@ -289,7 +289,7 @@ public final class FollowedChain implements Chain, ChainHandler {
     }
   }
 
-  private void tell(Connection tx, BlockHeader header, AssayEvent event) {
+  private void dispatch(Connection tx, BlockHeader header, AssayEvent event) {
     if (event instanceof AssayEvent.AboutJob) {
       rpc.heads().keepAwake(); // Keep polling: the job's next event usually follows soon.
     }
@@ -414,7 +414,7 @@ public final class FollowedChain implements Chain, ChainHandler {
   }
 
   @Override
-  public void lookAt(long timeS) {
+  public void pollAt(long timeS) {
     rpc.heads().readWithin(Duration.ofSeconds(timeS - head().timestampS()));
   }
 
@@ -424,7 +424,7 @@ public final class FollowedChain implements Chain, ChainHandler {
   }
 
   @Override
-  public void lookEvery(long periodS) {
+  public void pollEvery(long periodS) {
     periodsS.add(periodS);
   }
 

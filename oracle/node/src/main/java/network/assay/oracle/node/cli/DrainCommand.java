@@ -41,11 +41,11 @@ public final class DrainCommand implements Callable<Integer> {
     try (NodeClient node = NodeClient.of(options.read())) {
       Drained now = node.post("/operator/drain?on=" + !undo, Drained.class);
       long untilNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(Math.clamp(timeoutS, 0, 86_400));
-      String told = "";
+      String lastPrinted = "";
       while (!undo && !now.safeToStop() && System.nanoTime() < untilNs) {
-        if (!options.json() && !now.why().equals(told)) {
-          told = now.why();
-          spec.commandLine().getErr().println("  " + told);
+        if (!options.json() && !now.why().equals(lastPrinted)) {
+          lastPrinted = now.why();
+          spec.commandLine().getErr().println("  " + lastPrinted);
         }
         TimeUnit.MILLISECONDS.sleep(500);
         now = node.get("/operator/drain", Drained.class);

@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
           + "Start the node afterwards."
     })
 public final class RefollowCommand implements Callable<Integer> {
-  private static final long LOOK_MS = 500;
+  private static final long POLL_MS = 500;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -42,13 +42,13 @@ public final class RefollowCommand implements Callable<Integer> {
       }
       FileSystemUtils.deleteRecursively(NodeResources.archiveFolder(settings));
       chain.startAgain();
-      String told = "";
+      String lastPrinted = "";
       for (HealthReading now = chain.health(); !now.isUp(); now = chain.health()) {
-        if (!now.reason().equals(told)) {
-          told = now.reason();
-          spec.commandLine().getErr().println("  " + told);
+        if (!now.reason().equals(lastPrinted)) {
+          lastPrinted = now.reason();
+          spec.commandLine().getErr().println("  " + lastPrinted);
         }
-        Thread.sleep(LOOK_MS);
+        Thread.sleep(POLL_MS);
       }
       spec.commandLine().getOut().println(chain.health().reason() + ": start the node again");
       return 0;

@@ -59,7 +59,7 @@ public final class UpCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     OracleConfig settings = OracleConfig.read(config, System.getenv());
-    CountDownLatch told = new CountDownLatch(1);
+    CountDownLatch stopRequested = new CountDownLatch(1);
     CountDownLatch closed = new CountDownLatch(1);
     try (OracleNode node = start(settings)) {
       Runtime.getRuntime()
@@ -67,13 +67,13 @@ public final class UpCommand implements Callable<Integer> {
               Thread.ofPlatform()
                   .name("assay-stop")
                   .unstarted(() -> {
-                    told.countDown();
+                    stopRequested.countDown();
                     await(closed);
                   }));
       SigningHistory.markUsed(settings, node.address());
       node.markKeyUsed();
       print(node, settings);
-      while (!told.await(1, TimeUnit.SECONDS)) {
+      while (!stopRequested.await(1, TimeUnit.SECONDS)) {
         node.exitReason().ifPresent(reason -> exit(reason, closed));
       }
     } finally {

@@ -140,7 +140,7 @@ public final class Disputes implements AutoCloseable {
           return DisputeStore.jobs(tx);
         });
     if (!jobs.isEmpty()) {
-      chain.lookAt(nowS + round.toSeconds());
+      chain.pollAt(nowS + round.toSeconds());
     }
     return jobs;
   }

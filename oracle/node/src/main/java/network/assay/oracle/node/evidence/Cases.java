@@ -177,7 +177,7 @@ public final class Cases {
     if (of.phase != Phase.EVIDENCE) {
       certified.add(of.facts.jobId());
     }
-    of.tell(spans);
+    of.tracePhase(spans);
     CaseStore.put(turn.tx(), of.row(false), chainTimeS());
   }
 
@@ -192,7 +192,7 @@ public final class Cases {
     forget(jobId);
     if (gone != null) {
       gone.note = reason;
-      gone.tellEnd(spans, reason);
+      gone.traceEnd(spans, reason);
       CaseStore.put(turn.tx(), gone.row(true), chainTimeS());
       listener.dropped(turn, gone.facts.epoch(), jobId);
       metrics.count("jobs_dropped");
@@ -228,7 +228,7 @@ public final class Cases {
         known.phase = Phase.DECIDED;
         known.note = note;
         known.seq = outcome.seq();
-        known.tell(spans);
+        known.tracePhase(spans);
       }
     }
   }
@@ -247,7 +247,7 @@ public final class Cases {
       long jobId = entry.verdict().jobId();
       OpenCase done = open.remove(jobId);
       if (done != null) {
-        done.tellEnd(spans, entry.verdict().code().name());
+        done.traceEnd(spans, entry.verdict().code().name());
       }
       forget(jobId);
     }

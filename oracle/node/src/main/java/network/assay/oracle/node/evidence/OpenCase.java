@@ -46,7 +46,7 @@ final class OpenCase {
   private final long begunMs = System.currentTimeMillis();
 
   private long phaseSinceMs = begunMs;
-  private Phase told = Phase.EVIDENCE;
+  private Phase tracedPhase = Phase.EVIDENCE;
   private String waitedFor = "";
   @Nullable PackedVerdict verdict;
   byte @Nullable [] leaf;
@@ -80,21 +80,21 @@ final class OpenCase {
   }
 
   /** Emits a trace span for the previous phase, if the phase has changed. */
-  void tell(JobSpans spans) {
-    if (phase != told) {
+  void tracePhase(JobSpans spans) {
+    if (phase != tracedPhase) {
       long nowMs = System.currentTimeMillis();
       spans.span(
-          facts.jobId(), told.name().toLowerCase(Locale.ROOT), phaseSinceMs, nowMs, waitedFor);
-      told = phase;
+          facts.jobId(), tracedPhase.name().toLowerCase(Locale.ROOT), phaseSinceMs, nowMs, waitedFor);
+      tracedPhase = phase;
       phaseSinceMs = nowMs;
     }
     waitedFor = note;
   }
 
   /** Emits the trace spans of the last phase and of the whole job. */
-  void tellEnd(JobSpans spans, String how) {
+  void traceEnd(JobSpans spans, String how) {
     long nowMs = System.currentTimeMillis();
-    spans.span(facts.jobId(), told.name().toLowerCase(Locale.ROOT), phaseSinceMs, nowMs, how);
+    spans.span(facts.jobId(), tracedPhase.name().toLowerCase(Locale.ROOT), phaseSinceMs, nowMs, how);
     spans.span(facts.jobId(), JobSpans.WHOLE, begunMs, nowMs, how);
   }
 

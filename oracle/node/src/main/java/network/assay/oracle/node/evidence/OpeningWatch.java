@@ -77,7 +77,7 @@ public final class OpeningWatch {
   public void onHead(Turn turn, Chain.Head head) {
     pace = pace.observe(head.block(), head.timestampS());
     if (!cases.all().isEmpty()) {
-      chain.lookSoon();
+      chain.pollSoon();
     }
     long seconds = clock.advance(head.block(), head.timestampS(), turn.nowMs());
     for (OpenCase open : List.copyOf(cases.all())) {

@@ -28,11 +28,11 @@ public final class AccountMonitor implements GasAllowance {
   private static final long STALE_MS = 300_000;
 
   /** Health degrades once the transaction sender has been unhealthy in this many polls in a row. */
-  private static final int TROUBLE_LOOKS = 3;
+  private static final int FAILED_POLLS_MAX = 3;
 
   /** The chain queries of one poll. Each may throw. */
-  public interface Eye {
-    BigInteger coinsWei();
+  public interface Queries {
+    BigInteger gasBalanceWei();
 
     Bond bond();
 
@@ -43,16 +43,16 @@ public final class AccountMonitor implements GasAllowance {
     BigInteger credit(Address operator);
 
     /** Creates the queries for an oracle key and the account that pays for its reports. */
-    static Eye on(RpcEndpoints rpc, AssayContracts contracts, Address key, Address payer) {
+    static Queries on(RpcEndpoints rpc, AssayContracts contracts, Address key, Address payer) {
       Deployment at = contracts.deployment();
       List<Address> stake = at.find("OracleStake").stream().toList();
       Supplier<Bond> bond = rpc.watch(stake, () -> contracts.oracleStake().bond(key));
       Supplier<OracleParams> params = rpc.watch(stake, () -> contracts.oracleStake().params());
       Supplier<Boolean> removed =
           rpc.watch(List.of(at.committee()), () -> contracts.committee().isRemoved(key));
-      return new Eye() {
+      return new Queries() {
         @Override
-        public BigInteger coinsWei() {
+        public BigInteger gasBalanceWei() {
           return rpc.read("this node's gas balance", node -> node.balance(payer.hex()));
         }
 
@@ -80,16 +80,16 @@ public final class AccountMonitor implements GasAllowance {
   }
 
   /** The snapshot of one poll. Amounts of stake are in token base units. */
-  public record Look(long atMs, Gas gas, Bond bond, OracleParams params, boolean removed) {}
+  public record Snapshot(long atMs, Gas gas, Bond bond, OracleParams params, boolean removed) {}
 
-  private final Eye queries;
+  private final Queries queries;
   private final Transactions store;
   private final Address payer;
   private final Optional<BigInteger> perDayMaxWei;
   private final Supplier<HealthReading> sender;
   private final Supplier<Optional<GasOutlook>> outlook;
-  private volatile Optional<Look> last = Optional.empty();
-  private volatile int senderTroubles;
+  private volatile Optional<Snapshot> last = Optional.empty();
+  private volatile int senderFailures;
 
   /**
    * @param store a database with the tables of {@link GasStore}
@@ -98,7 +98,7 @@ public final class AccountMonitor implements GasAllowance {
    * @param sender the health of this node's transaction sender
    */
   public AccountMonitor(
-      Eye queries,
+      Queries queries,
       Transactions store,
       Address payer,
       Optional<BigInteger> perDayMaxWei,
@@ -113,9 +113,9 @@ public final class AccountMonitor implements GasAllowance {
   }
 
   @Scheduled(fixedDelay = 30_000)
-  void look() {
+  void poll() {
     try {
-      BigInteger balance = outlook().map(GasOutlook::balanceWei).orElseGet(queries::coinsWei);
+      BigInteger balance = outlook().map(GasOutlook::balanceWei).orElseGet(queries::gasBalanceWei);
       long nowS = System.currentTimeMillis() / 1_000;
       GasStore.Spent spent =
           store.inTransaction(tx -> {
@@ -124,7 +124,7 @@ public final class AccountMonitor implements GasAllowance {
           });
       last =
           Optional.of(
-              new Look(
+              new Snapshot(
                   System.currentTimeMillis(),
                   Gas.of(balance, spent),
                   queries.bond(),
@@ -133,7 +133,7 @@ public final class AccountMonitor implements GasAllowance {
     } catch (RuntimeException e) {
       LOG.debug("this node's account could not be read: {}", e.getMessage());
     }
-    senderTroubles = sender.get().isUp() ? 0 : senderTroubles + 1;
+    senderFailures = sender.get().isUp() ? 0 : senderFailures + 1;
   }
 
   /** Returns a forecast for the gas balance, or empty until the transaction sender has read it. */
@@ -142,15 +142,15 @@ public final class AccountMonitor implements GasAllowance {
   }
 
   /** Returns the latest snapshot, or empty if there is none from the last five minutes. */
-  public Optional<Look> last() {
-    return last.filter(look -> System.currentTimeMillis() - look.atMs() < STALE_MS);
+  public Optional<Snapshot> last() {
+    return last.filter(snapshot -> System.currentTimeMillis() - snapshot.atMs() < STALE_MS);
   }
 
   /** Reads the operator's withdrawable balance. Empty if there is no operator or the read fails. */
   Optional<BigInteger> credit() {
     try {
       return last()
-          .map(look -> look.bond().operator())
+          .map(snapshot -> snapshot.bond().operator())
           .filter(operator -> !operator.isZero())
           .map(queries::credit);
     } catch (RuntimeException e) {
@@ -166,7 +166,7 @@ public final class AccountMonitor implements GasAllowance {
   public Optional<String> closed() {
     return perDayMaxWei
         .filter(max ->
-            last().filter(look -> look.gas().spentTodayWei().compareTo(max) >= 0).isPresent())
+            last().filter(snapshot -> snapshot.gas().spentTodayWei().compareTo(max) >= 0).isPresent())
         .map(max ->
             "today's "
                 + max.divide(BigInteger.TEN.pow(9))
@@ -181,7 +181,7 @@ public final class AccountMonitor implements GasAllowance {
   public GasAllowance share(int percent) {
     return () ->
         last()
-            .map(Look::gas)
+            .map(Snapshot::gas)
             .filter(gas -> exceeds(percent, gas, gas.balanceWei()))
             .map(_ ->
                 "This oracle has spent "
@@ -197,13 +197,13 @@ public final class AccountMonitor implements GasAllowance {
   private boolean isEmpty() {
     return outlook()
         .map(GasOutlook::isShort)
-        .orElseGet(() -> last().filter(look -> look.gas().balanceWei().signum() == 0).isPresent());
+        .orElseGet(() -> last().filter(snapshot -> snapshot.gas().balanceWei().signum() == 0).isPresent());
   }
 
   /** Like {@link #share}, but reads the current balance from the chain, and so may throw. */
   public boolean isWithinShareNow(int percent) {
     return share(percent).closed().isEmpty()
-        && last().filter(look -> exceeds(percent, look.gas(), queries.coinsWei())).isEmpty();
+        && last().filter(snapshot -> exceeds(percent, snapshot.gas(), queries.gasBalanceWei())).isEmpty();
   }
 
   private boolean exceeds(int percent, Gas gas, BigInteger balanceNowWei) {
@@ -218,12 +218,12 @@ public final class AccountMonitor implements GasAllowance {
 
   /** Reports a slashed or removed key, and gas problems that prevent sending reports. */
   public HealthReading health() {
-    Optional<Look> look = last();
-    if (look.isPresent()) {
-      if (look.get().bond().punished()) {
+    Optional<Snapshot> snapshot = last();
+    if (snapshot.isPresent()) {
+      if (snapshot.get().bond().punished()) {
         return HealthReading.down("the key was slashed and banned for equivocation");
       }
-      if (look.get().removed()) {
+      if (snapshot.get().removed()) {
         return HealthReading.down("the key was removed from every committee");
       }
       if (GasReserve.isShort(sender.get())) {
@@ -241,7 +241,7 @@ public final class AccountMonitor implements GasAllowance {
     if (closed.isPresent()) {
       return HealthReading.degraded(closed.get());
     }
-    return senderTroubles >= TROUBLE_LOOKS
+    return senderFailures >= FAILED_POLLS_MAX
         ? HealthReading.degraded(sender.get().reason())
         : HealthReading.up("the gas balance and stake are sufficient");
   }

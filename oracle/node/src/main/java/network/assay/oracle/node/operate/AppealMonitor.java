@@ -22,17 +22,17 @@ public final class AppealMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(AppealMonitor.class);
 
   /** After this many failed polls in a row, the list of pending appeals is reported as unknown. */
-  private static final int TROUBLE_LOOKS = 3;
+  private static final int FAILED_POLLS_MAX = 3;
 
   /** Polls between rechecks of decided appeals (ten minutes), as a reorg can change the panel. */
-  private static final int LOOKS_TO_ASK_AGAIN = 20;
+  private static final int POLLS_TO_ASK_AGAIN = 20;
 
   private final Supplier<List<VerdictChallenged>> challenges;
   private final Function<VerdictChallenged, Appeal> chain;
   private final Set<VerdictChallenged> decided = new HashSet<>();
-  private final Set<VerdictChallenged> told = new HashSet<>();
-  private int looks;
-  private int troubles;
+  private final Set<VerdictChallenged> announced = new HashSet<>();
+  private int polls;
+  private int failures;
   private volatile Optional<List<VerdictChallenged>> waiting = Optional.empty();
   private volatile HealthReading health = HealthReading.up("appeals have not been checked yet");
 
@@ -50,15 +50,15 @@ public final class AppealMonitor {
   public void look() {
     try {
       List<VerdictChallenged> found = find();
-      troubles = 0;
+      failures = 0;
       waiting = Optional.of(found);
       health = reading(found);
       found.stream()
-          .filter(told::add)
+          .filter(announced::add)
           .forEach(each -> LOG.warn("this node's key was {}", toDo(each)));
     } catch (RuntimeException e) {
       LOG.debug("appeals could not be checked: {}", e.getMessage());
-      if (++troubles >= TROUBLE_LOOKS) {
+      if (++failures >= FAILED_POLLS_MAX) {
         waiting = Optional.empty();
         health =
             HealthReading.degraded(
@@ -70,11 +70,11 @@ public final class AppealMonitor {
 
   private List<VerdictChallenged> find() {
     List<VerdictChallenged> open = challenges.get();
-    if (looks++ % LOOKS_TO_ASK_AGAIN == 0) {
+    if (polls++ % POLLS_TO_ASK_AGAIN == 0) {
       decided.clear();
     }
     decided.retainAll(open);
-    told.retainAll(open);
+    announced.retainAll(open);
     List<VerdictChallenged> found = new ArrayList<>();
     for (VerdictChallenged each : open) {
       if (decided.contains(each)) {

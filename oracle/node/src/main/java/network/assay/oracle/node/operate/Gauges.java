@@ -43,15 +43,15 @@ public final class Gauges {
         "seated",
         () -> ofCommittee(inside, c -> c.indexOf(inside.parts().key().address()) < 0 ? 0 : 1));
     metrics.shared().disk(dataFolder);
-    metrics.measure("gas_balance_gwei", () -> of(watch, look -> gwei(look.gas().balanceWei())));
+    metrics.measure("gas_balance_gwei", () -> of(watch, snapshot -> gwei(snapshot.gas().balanceWei())));
     metrics.measure(
-        "gas_spent_today_gwei", () -> of(watch, look -> gwei(look.gas().spentTodayWei())));
+        "gas_spent_today_gwei", () -> of(watch, snapshot -> gwei(snapshot.gas().spentTodayWei())));
     metrics.shared().gas(watch::outlook);
     metrics.measure(
-        "stake_dollars", () -> of(watch, look -> look.bond().active().doubleValue() / DOLLAR));
+        "stake_dollars", () -> of(watch, snapshot -> snapshot.bond().active().doubleValue() / DOLLAR));
     metrics.measure(
         "stake_wanted_dollars",
-        () -> of(watch, look -> look.params().bondMin().doubleValue() / DOLLAR));
+        () -> of(watch, snapshot -> snapshot.params().bondMin().doubleValue() / DOLLAR));
     metrics.measure(
         "appeals_waiting",
         () -> appeals.waiting().map(all -> (double) all.size()).orElse(Double.NaN));
@@ -69,9 +69,9 @@ public final class Gauges {
     return wei.doubleValue() / GWEI;
   }
 
-  private static double of(AccountMonitor watch, ToDoubleFunction<AccountMonitor.Look> value) {
-    Optional<AccountMonitor.Look> look = watch.last();
-    return look.isPresent() ? value.applyAsDouble(look.get()) : Double.NaN;
+  private static double of(AccountMonitor watch, ToDoubleFunction<AccountMonitor.Snapshot> value) {
+    Optional<AccountMonitor.Snapshot> snapshot = watch.last();
+    return snapshot.isPresent() ? value.applyAsDouble(snapshot.get()) : Double.NaN;
   }
 
   private static double ofChain(EngineState inside, Function<Chain, Double> value) {

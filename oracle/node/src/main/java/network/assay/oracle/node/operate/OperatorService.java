@@ -86,7 +86,7 @@ public final class OperatorService {
         now.getPeersConnected(),
         now.getChainBlock(),
         duty(committee, stored.judged()),
-        watch.last().map(AccountMonitor.Look::gas),
+        watch.last().map(AccountMonitor.Snapshot::gas),
         watch.last().map(OperatorService::stake),
         appeals.waiting().map(OperatorService::appeals),
         peers(committee),
@@ -164,15 +164,15 @@ public final class OperatorService {
         .toList();
   }
 
-  private static OperatorStatus.Stake stake(AccountMonitor.Look look) {
+  private static OperatorStatus.Stake stake(AccountMonitor.Snapshot snapshot) {
     return new OperatorStatus.Stake(
-        look.bond().operator(),
-        look.bond().staked(),
-        look.params().bondMin(),
-        look.bond().unbonding(),
-        look.bond().availableAt(),
-        look.bond().punished(),
-        look.removed());
+        snapshot.bond().operator(),
+        snapshot.bond().staked(),
+        snapshot.params().bondMin(),
+        snapshot.bond().unbonding(),
+        snapshot.bond().availableAt(),
+        snapshot.bond().punished(),
+        snapshot.removed());
   }
 
   private List<OperatorStatus.Peer> peers(Optional<Committee> committee) {

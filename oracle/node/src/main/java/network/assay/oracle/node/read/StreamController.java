@@ -25,10 +25,10 @@ public class StreamController {
   private static final int STREAMS_MAX = 100;
 
   private static final int AT_ONCE_MAX = 50;
-  private static final long LOOK_MS = 500;
+  private static final long POLL_MS = 500;
 
   /** After this many idle polls a keep-alive is sent, so that HTTP proxies keep the stream open. */
-  private static final int QUIET_LOOKS = 20;
+  private static final int QUIET_POLLS = 20;
 
   /** The most unmined reports that a stream tracks. Older reports get no "on-chain" event. */
   private static final int AWAITED_MAX = 1_000;
@@ -123,12 +123,12 @@ public class StreamController {
           boolean news = reports();
           news |= places();
           quiet = news ? 0 : quiet + 1;
-          if (quiet == QUIET_LOOKS) {
+          if (quiet == QUIET_POLLS) {
             out.send(SseEmitter.event().comment("still here"));
             quiet = 0;
           }
           if (!news) {
-            TimeUnit.MILLISECONDS.sleep(LOOK_MS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MS);
           }
         }
         out.complete();

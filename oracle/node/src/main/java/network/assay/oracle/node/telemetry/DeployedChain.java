@@ -53,7 +53,7 @@ final class DeployedChain implements TelemetryChain {
             schedule,
             block -> ledger.devices(Math.min(block, commonHead())),
             provider -> bonded(contracts, provider));
-    chain.lookEvery(schedule.slotS());
+    chain.pollEvery(schedule.slotS());
     long slotMs = schedule.slotS() * 1_000;
     this.lookups = new RateLimiter<>(slotMs / LOOKUPS_PER_SLOT, 2 * slotMs);
   }

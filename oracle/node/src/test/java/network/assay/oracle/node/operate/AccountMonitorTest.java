@@ -25,14 +25,14 @@ class AccountMonitorTest {
   private static final BigInteger BOUND = BigInteger.valueOf(5_000_000_000L);
 
   /** What the chain would say. */
-  private static final class Seen implements AccountMonitor.Eye {
+  private static final class Seen implements AccountMonitor.Queries {
     private BigInteger coins = BigInteger.TEN.pow(18);
     private boolean punished;
     private boolean removed;
     private boolean isChainDown;
 
     @Override
-    public BigInteger coinsWei() {
+    public BigInteger gasBalanceWei() {
       return coins;
     }
 
@@ -80,7 +80,7 @@ class AccountMonitorTest {
   }
 
   private HealthReading looked() {
-    watch.look();
+    watch.poll();
     return watch.health();
   }
 
@@ -107,19 +107,19 @@ class AccountMonitorTest {
 
   @Test
   void anEmptiedAccountWorksAgainAfterASmallRefill() {
-    watch.look();
+    watch.poll();
     seen.coins = BigInteger.ZERO;
-    watch.look();
+    watch.poll();
     assertThat(watch.share(80).closed()).isPresent();
     seen.coins = BigInteger.TEN.pow(16);
-    watch.look();
+    watch.poll();
     assertThat(watch.share(60).closed()).isEmpty();
   }
 
   @Test
   void anAccountThatWasEmptyAllDayHasNoGas() {
     seen.coins = BigInteger.ZERO;
-    watch.look();
+    watch.poll();
     assertThat(watch.share(80).closed()).isPresent();
   }
 
@@ -156,7 +156,7 @@ class AccountMonitorTest {
   @Test
   void theOperatorsCreditIsKnownOnlyWhileTheChainAnswers() {
     assertThat(watch.credit()).isEmpty();
-    watch.look();
+    watch.poll();
     assertThat(watch.credit()).hasValue(BigInteger.TWO);
     seen.isChainDown = true;
     assertThat(watch.credit()).isEmpty();
@@ -164,7 +164,7 @@ class AccountMonitorTest {
 
   @Test
   void whatWasSpentSinceTheLastLookCountsForAShareThatIsReadNow() {
-    watch.look();
+    watch.poll();
     seen.coins = seen.coins.subtract(BOUND.divide(BigInteger.TWO));
     assertThat(watch.share(40).closed()).isEmpty();
     assertThat(watch.isWithinShareNow(40)).isFalse();

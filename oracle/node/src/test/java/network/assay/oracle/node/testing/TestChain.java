@@ -228,7 +228,7 @@ public final class TestChain implements AutoCloseable {
     }
 
     @Override
-    public void lookAt(long timeS) {
+    public void pollAt(long timeS) {
       looksAtS.add(timeS);
     }
 

@@ -18,7 +18,7 @@ import tools.jackson.dataformat.yaml.YAMLParser;
 
 /** Converts YAML to JSON. It rejects aliases, multiple documents and too deep nesting. */
 final class Yaml {
-  private static final int LOOKED_AT = 4096;
+  private static final int SNIFFED_MAX = 4096;
 
   private static final String REASON = "MALFORMED_YAML";
   private static final int BYTES_MAX = 8 << 20;
@@ -34,7 +34,7 @@ final class Yaml {
     if (bytes.length < 16 || bytes.length > BYTES_MAX) {
       return false;
     }
-    String head = new String(bytes, 0, Math.min(bytes.length, LOOKED_AT), UTF_8);
+    String head = new String(bytes, 0, Math.min(bytes.length, SNIFFED_MAX), UTF_8);
     for (String line : head.split("\\R", 64)) {
       String text = line.strip();
       if (!text.isEmpty()

@@ -179,12 +179,12 @@ final class OracleBench {
       List<OpenedJobs.Job> some =
           jobs.subList(
               trickle + part * rest / WARM_PARTS, trickle + (part + 1) * rest / WARM_PARTS);
-      tell(new Load(committee, some, 0).full());
+      narrate(new Load(committee, some, 0).full());
       letCompile();
     }
   }
 
-  private void tell(Load.Result result) {
+  private void narrate(Load.Result result) {
     progress.accept(
         "  %d verdicts/s, %d us a verdict and node, of it %d the signature and %d Java's compiler"
             .formatted(
@@ -218,7 +218,7 @@ final class OracleBench {
   }
 
   private void put(String name, Load.Result result) {
-    tell(result);
+    narrate(result);
     figures.put(name + "verdicts_per_s", result.perSecond());
     figures.put(name + "cpu_us_a_verdict_and_node", result.nodeCpuUs());
     figures.put(name + "of_it_signature_cpu_us", result.signatureCpuUs());

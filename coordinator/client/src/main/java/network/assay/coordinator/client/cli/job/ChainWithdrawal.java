@@ -20,7 +20,7 @@ import network.assay.coordinator.client.cli.options.ClientOptions;
 /** Withdraws a consumer's credit. If the wallet has no ETH for gas, the coordinator relays it. */
 final class ChainWithdrawal {
   /** The most polls of the chain while waiting for a transaction, at four polls a second. */
-  private static final int LOOKS = 120;
+  private static final int POLLS_MAX = 120;
 
   private final List<URI> rpcUrls;
   private final Deployment deployment;
@@ -64,7 +64,7 @@ final class ChainWithdrawal {
    * @throws ConsumerException NOT_WITHDRAWN with the contract's reason, or NO_GAS
    */
   Withdrawn run(Address to) {
-    Held held = look();
+    Held held = poll();
     if (held.hasGas() || relay.isEmpty()) {
       return withOwnGas(held, to);
     }
@@ -78,8 +78,8 @@ final class ChainWithdrawal {
 
   private Withdrawn relayed(WithdrawalClient coordinator, Held held, Address to) {
     String hash = coordinator.withdraw(to, held.credit());
-    for (int i = 0; i < LOOKS; i++) {
-      if (!look().credit().equals(held.credit())) {
+    for (int i = 0; i < POLLS_MAX; i++) {
+      if (!poll().credit().equals(held.credit())) {
         return new Withdrawn(held.credit(), held.waits().add(held.ripe()), Optional.of(hash));
       }
       OrderFollower.pause();
@@ -95,7 +95,7 @@ final class ChainWithdrawal {
    */
   private Withdrawn withOwnGasAfter(ConfigProblem refusal, Address to) {
     try {
-      return withOwnGas(look(), to);
+      return withOwnGas(poll(), to);
     } catch (ConsumerException e) {
       throw new ConsumerException(e.reason(), refusal.getMessage() + " " + e.getMessage(), e);
     }
@@ -119,7 +119,7 @@ final class ChainWithdrawal {
     try {
       var _ =
           wallet.send(contracts -> contracts.settlement().claim("claim/" + transactions, owner));
-      return look();
+      return poll();
     } catch (ConsumerException e) {
       if (e.reason().equals("NO_GAS")) {
         throw e;
@@ -133,8 +133,8 @@ final class ChainWithdrawal {
    * Coordinators claim automatically, and their pending claim makes this client's claim fail.
    */
   private Optional<Held> claimedByOthers() {
-    for (int i = 0; i < LOOKS; i++) {
-      Held held = look();
+    for (int i = 0; i < POLLS_MAX; i++) {
+      Held held = poll();
       if (held.ripe().signum() == 0) {
         return Optional.of(held);
       }
@@ -143,7 +143,7 @@ final class ChainWithdrawal {
     return Optional.empty();
   }
 
-  private Held look() {
+  private Held poll() {
     try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(rpcUrls, deployment.chainId()))) {
       // Read the nonce first, so that a withdrawal mined between the two reads is not resent.
       long transactions = rpc.read("the wallet's nonce", node -> node.nonceLatest(owner.hex()));

@@ -149,7 +149,7 @@ public final class OrderAndWait {
       payment.afterEnd(status);
       save(client, status, keeping, summary);
       if (client.isMoved(status.orderHash())) {
-        tellMoves(client, status.orderHash(), summary, options.json(), err);
+        printMoves(client, status.orderHash(), summary, options.json(), err);
       }
       print(spec, options, summary);
       if (status.newest().lastNote().contains("was not found in the image")) {
@@ -212,7 +212,7 @@ public final class OrderAndWait {
               new SplitJob.Steps(
                   part -> payment.quote(client, options, part).quote(),
                   timeout(),
-                  told(err),
+                  statusPrinter(err),
                   err::println));
       boolean delivered = parts.getLast().delivered();
       if (!delivered) {
@@ -285,7 +285,7 @@ public final class OrderAndWait {
     /** Returns a listener that prints each change of state, and streams a container's output. */
     Consumer<JobStatus> progress(JobRequest request) {
       boolean streams = request.container().isPresent() && request.replicas().isEmpty();
-      return streams ? told(err).andThen(status -> log.follow(status.orderHash())) : told(err);
+      return streams ? statusPrinter(err).andThen(status -> log.follow(status.orderHash())) : statusPrinter(err);
     }
   }
 
@@ -298,7 +298,7 @@ public final class OrderAndWait {
           outcome -> jobs.learn(client, request, outcome));
     }
     Duration limit = timeout();
-    String order = jobs.run(client, request, limit, told(waiting.err())).hex();
+    String order = jobs.run(client, request, limit, statusPrinter(waiting.err())).hex();
     return client.awaitResult(order, limit, waiting.progress(request));
   }
 
@@ -356,7 +356,7 @@ public final class OrderAndWait {
   }
 
   /** Adds the payments and refunds of work that moved to another device to the summary. */
-  private void tellMoves(
+  private void printMoves(
       ConsumerClient client,
       String id,
       Map<String, Object> summary,
@@ -367,7 +367,7 @@ public final class OrderAndWait {
       try {
         for (WorkAccount.Part part : account.orders()) {
           if (part.held().signum() > 0) {
-            var _ = client.await(part.orderHash(), timeout(), told(err));
+            var _ = client.await(part.orderHash(), timeout(), statusPrinter(err));
           }
         }
       } catch (ConsumerException e) {
@@ -378,7 +378,7 @@ public final class OrderAndWait {
     account.putInto(summary, json);
   }
 
-  private static Consumer<JobStatus> told(PrintWriter err) {
+  private static Consumer<JobStatus> statusPrinter(PrintWriter err) {
     return new JobProgress(err);
   }
 

@@ -30,12 +30,12 @@ final class AuditOptions {
               + "${DEFAULT-VALUE}.")
   private int sharePercent = AuditRule.SHARE_PERCENT;
 
-  Optional<AuditedJobs> toAudit(ClientOptions options, List<URI> rpc, Consumer<String> told) {
+  Optional<AuditedJobs> toAudit(ClientOptions options, List<URI> rpc, Consumer<String> notices) {
     if (!audit) {
       return Optional.empty();
     }
     OwnerCheck check =
         rpc.isEmpty() ? OwnerCheck.NONE : OwnerCheck.onChain(rpc, options.addressBook());
-    return Optional.of(new AuditedJobs(options.orders(), new AuditRule(sharePercent), told, check));
+    return Optional.of(new AuditedJobs(options.orders(), new AuditRule(sharePercent), notices, check));
   }
 }

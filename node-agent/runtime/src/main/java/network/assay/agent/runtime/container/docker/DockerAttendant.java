@@ -96,7 +96,7 @@ final class DockerAttendant implements AutoCloseable {
     }
   }
 
-  void look() {
+  void poll() {
     long nowNs = System.nanoTime();
     if (nowNs - sampledNs < SAMPLE_NS && sampledNs != 0) {
       return;

@@ -262,7 +262,7 @@ public final class DockerEngine implements Engine {
       throws SandboxException, IOException, InterruptedException {
     DockerAttendant attendant = attendants.get(folder.run());
     if (attendant != null && !thorough && !attendant.isOver()) {
-      attendant.look();
+      attendant.poll();
       return new State.Running();
     }
     try {
@@ -292,7 +292,7 @@ public final class DockerEngine implements Engine {
       return new State.Absent();
     }
     if (!status.equals("exited") && !status.equals("dead")) {
-      attendant.look();
+      attendant.poll();
       return new State.Running();
     }
     attendant.awaitLog();

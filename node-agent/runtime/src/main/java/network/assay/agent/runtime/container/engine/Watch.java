@@ -17,7 +17,7 @@ import network.assay.contracts.support.AtomicWriter;
 
 /** Polls a container until it ends, and kills it if it exceeds its time limit or its log limit. */
 public final class Watch {
-  private static final long LOOK_MS = 20;
+  private static final long POLL_MS = 20;
   private static final long THOROUGH_NS = 2_000_000_000L;
   private static final long KILL_AGAIN_NS = 5_000_000_000L;
   private static final int ABSENT_EXIT = 137;
@@ -82,7 +82,7 @@ public final class Watch {
         killedNs = System.nanoTime();
         engine.kill(folder);
       }
-      Thread.sleep(LOOK_MS);
+      Thread.sleep(POLL_MS);
     }
   }
 

@@ -89,7 +89,7 @@ public final class FollowedWindow {
 
   /** Starts a step if one is due. Does not wait. */
   void onBlock(long nowS) {
-    context.chain().lookAt(dueS);
+    context.chain().pollAt(dueS);
     if (!isFinished()
         && (nowS >= dueS || (!addedSeeds.isEmpty() && isConfirmed()))
         && stepping.compareAndSet(false, true)) {

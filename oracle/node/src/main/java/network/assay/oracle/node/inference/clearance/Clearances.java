@@ -85,7 +85,7 @@ public final class Clearances {
       context.executor().execute(() -> searchProviders(head.timestampS()));
     }
     dueS.forEach((provider, atS) -> {
-      context.chain().lookAt(atS);
+      context.chain().pollAt(atS);
       Committee committee = awaited.get(provider);
       if (head.timestampS() >= atS
           && (committee == null || isTurn(provider, committee, head))

@@ -26,7 +26,7 @@ public final class DeployedRouters implements Routers {
   /**
    * Only the chain announces a question, so the idle pace may use just a small part of its time.
    */
-  private static final int LOOKS_PER_TIMEOUT = 15;
+  private static final int POLLS_PER_TIMEOUT = 15;
 
   private final RpcEndpoints rpc;
   private final List<AnswerCalls> routers;
@@ -58,7 +58,7 @@ public final class DeployedRouters implements Routers {
   @Override
   public List<AnswerCalls.Asked> open() {
     for (Supplier<Long> timeoutS : timeouts.values()) {
-      rpc.heads().readWithin(Duration.ofSeconds(timeoutS.get() / LOOKS_PER_TIMEOUT));
+      rpc.heads().readWithin(Duration.ofSeconds(timeoutS.get() / POLLS_PER_TIMEOUT));
     }
     return open.get();
   }

@@ -97,7 +97,7 @@ public final class Questions implements AutoCloseable {
 
   private void follow(List<AnswerCalls.Asked> listed, long nowS) {
     if (!listed.isEmpty()) {
-      context.audits().chain().lookSoon();
+      context.audits().chain().pollSoon();
     }
     listed.forEach(this::reportMissingModel);
     context.reports().listed(listed, nowS);

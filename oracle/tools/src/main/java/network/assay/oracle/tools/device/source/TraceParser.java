@@ -17,7 +17,7 @@ public final class TraceParser {
   private final Map<String, String> renames;
   private final Consumer<String> notes;
   private final boolean refusesDoubts;
-  private final Set<String> told = new HashSet<>();
+  private final Set<String> warned = new HashSet<>();
   private boolean explained;
 
   public TraceParser(
@@ -38,7 +38,7 @@ public final class TraceParser {
           "Nothing is signed while the input is in doubt. " + String.join(" ", trace.doubts()));
     }
     trace.allDoubts().stream()
-        .filter(told::add)
+        .filter(warned::add)
         .forEach(doubt -> notes.accept("In doubt: " + doubt));
     if (!explained) {
       explained = true;

@@ -162,9 +162,9 @@ public final class RimCheck {
     @Nullable Checked best = null;
     Set<String> seen = new HashSet<>();
     Set<String> others = new TreeSet<>();
-    int looked = 0;
+    int examined = 0;
     for (Item item : materials.rims(ids, version)) {
-      if (!seen.add(item.sha256()) || looked == Collateral.CANDIDATES_MAX) {
+      if (!seen.add(item.sha256()) || examined == Collateral.CANDIDATES_MAX) {
         continue;
       }
       Read read = read(item);
@@ -174,7 +174,7 @@ public final class RimCheck {
         }
         continue;
       }
-      looked++;
+      examined++;
       Checked checked = checked(read, read.rim(), materials.rimRoots(), at);
       if (best == null || rank(checked, report) > rank(best, report)) {
         best = checked;

@@ -4,26 +4,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A chain of equality checks, in which the first mismatch becomes the finding. */
-final class Same {
+final class EqualityChecks {
 
   private final @Nullable Finding difference;
 
-  private Same(@Nullable Finding difference) {
+  private EqualityChecks(@Nullable Finding difference) {
     this.difference = difference;
   }
 
-  static Same start() {
-    return new Same(null);
+  static EqualityChecks start() {
+    return new EqualityChecks(null);
   }
 
-  Same and(String reason, Object got, Object want) {
+  EqualityChecks and(String reason, Object got, Object want) {
     return difference != null || got.equals(want)
         ? this
-        : new Same(Finding.rejected(reason, got, want));
+        : new EqualityChecks(Finding.rejected(reason, got, want));
   }
 
   /** Runs expensive comparisons, unless an earlier comparison failed. */
-  Same andThen(Supplier<Same> more) {
+  EqualityChecks andThen(Supplier<EqualityChecks> more) {
     return difference != null ? this : more.get();
   }
 

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  * endpoint, which could hide or invent logs without changing the block hashes. This class does
  * nothing if only one endpoint is configured.
  */
-final class SecondLook {
-  private static final Logger LOG = LoggerFactory.getLogger(SecondLook.class);
+final class CrossCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(CrossCheck.class);
 
   /** The minimum depth of compared blocks, so that short reorganisations cause no mismatch. */
   static final int DEPTH_BLOCKS = 16;
@@ -52,10 +52,10 @@ final class SecondLook {
   private long from;
   private long tip;
   private int rollbacks;
-  private volatile @Nullable String trouble;
+  private volatile @Nullable String lastError;
 
   /** Creates a checker for the blocks above {@code tip}, the last height already delivered. */
-  SecondLook(RpcEndpoints rpc, FollowerConfig config, long tip) {
+  CrossCheck(RpcEndpoints rpc, FollowerConfig config, long tip) {
     this.rpc = rpc;
     this.config = config;
     this.from = tip + 1;
@@ -90,14 +90,14 @@ final class SecondLook {
   }
 
   /** Returns a description of the current mismatch, or null if none is known. */
-  @Nullable String trouble() {
-    return trouble;
+  @Nullable String lastError() {
+    return lastError;
   }
 
   void run() {
     try {
       while (true) {
-        if (!look()) {
+        if (!poll()) {
           Duration blocks = rpc.heads().interval().multipliedBy(PAUSE_BLOCKS);
           Thread.sleep(blocks.compareTo(PAUSE) > 0 ? blocks : PAUSE);
         }
@@ -108,7 +108,7 @@ final class SecondLook {
   }
 
   /** Compares the next range of blocks, and returns whether another range is ready. */
-  boolean look() {
+  boolean poll() {
     long depth = rpc.heads().blocksIn(DEPTH, DEPTH_BLOCKS);
     long first;
     long last;
@@ -143,7 +143,7 @@ final class SecondLook {
       LOG.debug("{} were not compared: {}", what, e.getMessage());
       return false;
     }
-    trouble = null;
+    lastError = null;
     synchronized (this) {
       if (before == rollbacks) {
         delivered.headMap(last, true).clear();
@@ -167,9 +167,9 @@ final class SecondLook {
   }
 
   private void say(String now) {
-    if (!now.equals(trouble)) {
+    if (!now.equals(lastError)) {
       LOG.error("{}", now);
     }
-    trouble = now;
+    lastError = now;
   }
 }
