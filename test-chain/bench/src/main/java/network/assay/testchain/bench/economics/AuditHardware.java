@@ -4,10 +4,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Option;
+import network.assay.contracts.service.cli.OptionHeading;
 
 /**
  * The assumptions about an oracle's hardware for large checkpoints. Rates are sustained, not peak.
  */
+@OptionHeading("Hardware of audits")
 final class AuditHardware {
   /** The most that an oracle sends to its reference server at once. */
   private static final int AUDITS_PER_READ = 128;

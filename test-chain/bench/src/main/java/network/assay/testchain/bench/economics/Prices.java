@@ -3,8 +3,10 @@ package network.assay.testchain.bench.economics;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.inference.InferenceWindow;
 import picocli.CommandLine.Option;
+import network.assay.contracts.service.cli.OptionHeading;
 
 /** The assumptions about one day. Each provider has one GPU. */
+@OptionHeading("Prices")
 final class Prices {
   @Option(names = "--gpu-cost", description = "Dollars that a GPU costs a day.")
   double gpuCost = 8.16;

@@ -6,8 +6,10 @@ import java.util.Optional;
 import network.assay.oracle.models.listing.EngineSetup;
 import network.assay.oracle.models.listing.ListingOptions;
 import picocli.CommandLine.Option;
+import network.assay.contracts.service.cli.OptionHeading;
 
 /** The options that describe and calibrate a checkpoint. */
+@OptionHeading("Checkpoints")
 final class CheckpointOptions {
   @Option(
       names = "--tool-parser",

@@ -8,8 +8,10 @@ import network.assay.oracle.inference.manifest.SealedServing;
 import network.assay.oracle.models.listing.ListingOptions;
 import network.assay.oracle.models.store.ModelStore;
 import picocli.CommandLine.Option;
+import network.assay.contracts.service.cli.OptionHeading;
 
 /** The options that list a checkpoint for TEEs alone. */
+@OptionHeading("Checkpoints")
 final class SealedOptions {
   @Option(
       names = "--sealed-only",

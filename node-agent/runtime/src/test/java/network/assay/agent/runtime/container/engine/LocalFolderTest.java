@@ -171,7 +171,7 @@ class LocalFolderTest {
   void anEmptyFolderNeedsNoRecord() throws IOException {
     Path empty = Files.createDirectory(saved.resolveSibling("folder.data"));
 
-    assertThat(new LocalFolder(given, empty, folder.owner(), 1 << 20).update(false, obstacles::add))
+    assertThat(new LocalFolder(given, empty, (int) Files.getAttribute(root, "unix:uid"), 1 << 20).update(false, obstacles::add))
         .isEqualTo(Outcome.COPIED);
     assertThat(empty.resolve("train.sh")).hasContent("first");
   }
