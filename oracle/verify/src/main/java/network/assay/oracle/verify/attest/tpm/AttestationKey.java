@@ -22,6 +22,7 @@ import network.assay.oracle.verify.attest.x509.Chains;
 import network.assay.oracle.verify.attest.x509.Crl;
 import network.assay.oracle.verify.attest.x509.LinkCache;
 import network.assay.oracle.verify.attest.x509.Pem;
+import java.util.Comparator;
 
 /**
  * Establishes trust in the attestation key (AK) that signed a TPM quote. Unless a confidential VM's
@@ -193,7 +194,7 @@ final class AttestationKey {
     }
   }
 
-  /** Checks that each issuer's CRL, if present, is valid and does not revoke the chain. */
+  /** Checks that an issuer with CRLs has one in force, and that none of those revokes the chain. */
   private static void revocation(
       Claims claims,
       Facts.Builder facts,
@@ -204,8 +205,16 @@ final class AttestationKey {
     for (int i = 0; i + 1 < good.path().size(); i++) {
       Cert cert = good.path().get(i);
       Cert issuer = good.path().get(i + 1);
-      for (Collateral.Item item : collateral.find(Collateral.Kind.TPM_CRL, issuer.commonName())) {
-        Crl crl = Crl.parse(item.raw());
+      Comparator<Crl> inForceThenRevoking =
+          Comparator.<Crl, Boolean>comparing(crl -> crl.problem(issuer, at, links).isPresent())
+              .thenComparing(crl -> !crl.revokes(cert.serial()));
+      Optional<Crl> decisive =
+          collateral.find(Collateral.Kind.TPM_CRL, issuer.commonName()).stream()
+              .limit(Collateral.CANDIDATES_MAX)
+              .map(item -> Crl.parse(item.raw()))
+              .min(inForceThenRevoking);
+      if (decisive.isPresent()) {
+        Crl crl = decisive.get();
         Optional<Chains.Invalid> bad = crl.problem(issuer, at, links);
         claims.check(
             "ak.crl",
@@ -215,7 +224,6 @@ final class AttestationKey {
         boolean revoked = crl.revokes(cert.serial());
         claims.check("ak.revoked", !revoked, revoked ? cert.toString() : "none", "none");
         facts.valid(crl.thisUpdate(), crl.nextUpdate());
-        break;
       }
     }
   }

@@ -71,6 +71,18 @@ class TpmKeysTest {
   }
 
   @Test
+  void anOlderListHidesNeitherARevocationNorACurrentList() {
+    TestAuthority ak = ak(CertSpec.leaf("ak").serial(5));
+    var now = TestAuthority.NOW;
+    byte[] revoked =
+        root.crl(now.minusSeconds(9), now.plusSeconds(9), List.of(BigInteger.valueOf(5)));
+    byte[] old = root.crl(now.minusSeconds(9), now.minusSeconds(1), List.of());
+
+    assertThat(certified(ak, anchors(), list(root.crl(), revoked))).isEqualTo("AK_REVOKED");
+    assertThat(certified(ak, anchors(), list(old, root.crl()))).isEqualTo("OK");
+  }
+
+  @Test
   void ellipticCurveKeysAndBothRsaSchemesAreRead() {
     TestKey p256 = TestKey.p256("ec ak");
     byte[] point = p256.rawPoint();
@@ -126,8 +138,11 @@ class TpmKeysTest {
         List.of(Collateral.Item.of(Collateral.Kind.TPM_AK_CHAIN, "ak", root.der())));
   }
 
-  private static Collateral list(byte[] crl) {
-    return Collateral.of(List.of(Collateral.Item.of(Collateral.Kind.TPM_CRL, "tpm root", crl)));
+  private static Collateral list(byte[]... crls) {
+    return Collateral.of(
+        Arrays.stream(crls)
+            .map(crl -> Collateral.Item.of(Collateral.Kind.TPM_CRL, "tpm root", crl))
+            .toList());
   }
 
   /** A quote as JSON, with the key's certificate beside it. */
