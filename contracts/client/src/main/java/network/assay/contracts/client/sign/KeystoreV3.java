@@ -20,12 +20,15 @@ public final class KeystoreV3 {
   /** The standard scrypt cost (256 MiB). A higher one would let a file exhaust the memory. */
   private static final int SCRYPT_N_MAX = 1 << 18;
 
+  /** Wallets write up to a million. */
+  private static final int PBKDF2_ROUNDS_MAX = 10_000_000;
+
   private KeystoreV3() {}
 
   /**
    * Decrypts a key file.
    *
-   * @throws IllegalArgumentException if the file is malformed, its scrypt cost is too high, or the
+   * @throws IllegalArgumentException if the file is malformed, its cost is too high, or the
    *     password is wrong
    */
   public static Secp256k1.PrivateKey decrypt(String json, String password) {
@@ -62,6 +65,12 @@ public final class KeystoreV3 {
       throw new IllegalArgumentException(
           "The key file's scrypt cost (n=%s, r=%s, p=%s) exceeds the limit of n=%s, r=8, p=16."
               .formatted(scrypt.getN(), scrypt.getR(), scrypt.getP(), SCRYPT_N_MAX));
+    }
+    if (file.getCrypto().getKdfparams() instanceof WalletFile.Aes128CtrKdfParams pbkdf2
+        && pbkdf2.getC() > PBKDF2_ROUNDS_MAX) {
+      throw new IllegalArgumentException(
+          "The key file's %s rounds of PBKDF2 exceed the limit of %s."
+              .formatted(pbkdf2.getC(), PBKDF2_ROUNDS_MAX));
     }
   }
 }

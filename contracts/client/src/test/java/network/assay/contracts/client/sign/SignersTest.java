@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.web3j.crypto.Sign;
 import org.web3j.crypto.SignedRawTransaction;
 import org.web3j.crypto.TransactionDecoder;
+import org.junit.jupiter.api.Timeout;
 
 class SignersTest {
   private static final Secp256k1.PrivateKey KEY =
@@ -88,6 +89,17 @@ class SignersTest {
     String file = KeystoreV3.encrypt(KEY, "correct").replaceAll("\"n\":\\d+", "\"n\":1073741824");
     assertThatThrownBy(() -> KeystoreV3.decrypt(file, "correct"))
         .hasMessageContaining("The key file's scrypt cost");
+  }
+
+  @Test
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aKeystoreThatWouldTakeHoursIsRefusedUnopened() {
+    String file =
+        KeystoreV3.encrypt(KEY, "correct")
+            .replace("\"scrypt\"", "\"pbkdf2\"")
+            .replaceAll("\"n\":\\d+,\"p\":\\d+,\"r\":\\d+", "\"c\":2000000000,\"prf\":\"hmac-sha256\"");
+    assertThatThrownBy(() -> KeystoreV3.decrypt(file, "correct"))
+        .hasMessageContaining("2000000000 rounds of PBKDF2");
   }
 
   @Test
