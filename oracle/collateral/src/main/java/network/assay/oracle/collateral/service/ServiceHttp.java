@@ -130,7 +130,7 @@ public final class ServiceHttp implements AutoCloseable {
   private void awaitBackoff(String host) {
     long waitNs;
     synchronized (this) {
-      Long until = quietUntilNs.remove(host);
+      Long until = quietUntilNs.get(host);
       waitNs = until == null ? 0 : until - System.nanoTime();
     }
     if (waitNs <= 0) {

@@ -187,6 +187,22 @@ class ServicesTest {
   }
 
   @Test
+  void everyRequestWaitsForABusyService() {
+    on(
+        "/vcek/v1/Milan/cert_chain",
+        Reply.refusal(429, Map.of("Retry-After", "7")),
+        Reply.ok(
+            (Samples.party("SEV-Milan").pem() + Samples.party("ARK-Milan").pem()).getBytes(UTF_8)));
+    AmdKds kds = new AmdKds(http, at, InstantSource.fixed(NOW));
+    var _ = kds.chain(AmdKds.Signer.vcek, AmdKds.Product.Milan);
+
+    // The test's sleeper returns at once, so this request comes while the first would still wait.
+    assertThatThrownBy(() -> pcs().rootCrl()).hasMessageContaining("SERVICE_REFUSED");
+
+    assertThat(waits).hasSize(2);
+  }
+
+  @Test
   void aTruncatedResponseIsAskedForAgain() {
     AtomicInteger requests = new AtomicInteger();
     server.createContext(
