@@ -19,6 +19,9 @@ import tools.jackson.databind.node.ObjectNode;
  * then submitted with their off-chain specification and input. They need no signature.
  */
 public final class ContractOrders {
+  /** The CallbackRouter delivers no callback that asks for more. */
+  private static final long CALLBACK_GAS_MAX = 5_000_000;
+
   /** The suffix of the file that stores a submission's optional fields. Older orders lack it. */
   private static final String EXTRAS = ".hand-in";
 
@@ -120,9 +123,9 @@ public final class ContractOrders {
   }
 
   public static long gas(long wanted) {
-    if (BigInteger.valueOf(wanted).bitLength() > 32 || wanted < 0) {
+    if (wanted < 0 || wanted > CALLBACK_GAS_MAX) {
       throw new ConsumerException(
-          "CALLBACK_GAS", "The callback gas must be from 0 to 5000000, but is " + wanted + ".");
+          "CALLBACK_GAS", "The callback gas must be from 0 to %d, but is %d.".formatted(CALLBACK_GAS_MAX, wanted));
     }
     return wanted;
   }
