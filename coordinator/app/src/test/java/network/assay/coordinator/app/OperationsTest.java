@@ -39,6 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import tools.jackson.databind.JsonNode;
+import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.Bytes32;
 
 /** Probes, metrics and shutdown of coordinators on an external database. */
 @Tag("integration")
@@ -56,6 +58,7 @@ class OperationsTest {
   static void start() throws Exception {
     network = new TestNetwork(folder);
     network.register(TestNetwork.key("device 3"));
+    network.register(TestNetwork.key("device 4"));
     postgres = PostgresServer.start(folder.resolve("database"));
     client = HttpClient.newHttpClient();
   }
@@ -197,6 +200,30 @@ class OperationsTest {
           .until(() -> get(port, "/actuator/health/readiness").statusCode() == 200);
       assertThat(get(port, "/actuator/health/liveness").statusCode()).isEqualTo(200);
       assertThat(get(port, "/actuator/prometheus").statusCode()).isEqualTo(404);
+    }
+  }
+
+  @Test
+  void aStreamSendsARetrysLogFromItsFirstLine() throws Exception {
+    try (CoordinatorNode node = start(config());
+        Http http = new Http(node.httpPort())) {
+      String order = openJob(node, http, 4);
+      BlockingQueue<String> stream = http.lines("/v1/jobs/" + order + "/stream");
+      long first = JobIds.of(Bytes32.fromHex(order), 1);
+      long retry = JobIds.of(Bytes32.fromHex(order), 2);
+      String log =
+          "INSERT INTO job_logs(job_id, seq, at_ms, kind, text) VALUES (%d, 0, 0, 'stdout', '%s') RETURNING text";
+      var _ = query(log.formatted(first, "first try"));
+      await().atMost(TIMEOUT).until(() -> stream.contains("id:0"));
+
+      var _ =
+          query(
+              "INSERT INTO attempts(job_id, order_hash, attempt, chain_state) SELECT %d, order_hash, 2, 0 FROM attempts WHERE job_id=%d RETURNING ''"
+                  .formatted(retry, first));
+      var _ = query(log.formatted(retry, "second try"));
+
+      await().atMost(TIMEOUT).until(() -> stream.contains("id:" + (1L << 32)));
+      assertThat(stream).anyMatch(line -> line.contains("second try"));
     }
   }
 

@@ -38,6 +38,9 @@ public class StreamController {
 
   private static final int LINES_AT_ONCE = 500;
 
+  /** Each attempt numbers its lines from 0, and event ids must still grow. */
+  private static final long IDS_PER_ATTEMPT = 1L << 32;
+
   /** The polling interval. Polling makes up for lost notifications and prevents proxy timeouts. */
   private static final long POLL_MS = 2_000;
 
@@ -62,7 +65,7 @@ public class StreamController {
   /**
    * Streams server-sent events: {@code state} on each change, {@code log} for each line, {@code
    * usage} for resource use, {@code now} once the backlog is sent, and {@code end} when the job is
-   * finished. A log event's id is its line number, so a client can resume with Last-Event-ID.
+   * finished. The ids of log events grow, so a client can resume with Last-Event-ID.
    */
   @Operation(summary = "Server-sent events: state, log, usage, now, end")
   @ApiResponse(
@@ -142,7 +145,8 @@ public class StreamController {
           lastSent = live.state();
           out.send(event("state", lastSent));
         }
-        next = lines(live.jobId(), next, out);
+        long firstId = (live.state().attempt() - 1) * IDS_PER_ATTEMPT;
+        next = firstId + lines(live.jobId(), Math.max(0, next - firstId), firstId, out);
         used = usage(live, used, out);
         if (live.over()) {
           out.send(event("end", live.state()));
@@ -169,14 +173,14 @@ public class StreamController {
 
   private record LogEvent(long atMs, String kind, String text) {}
 
-  private long lines(long jobId, long first, SseEmitter out) throws IOException {
+  private long lines(long jobId, long first, long firstId, SseEmitter out) throws IOException {
     long next = first;
     while (true) {
       long from = next;
       List<Line> lines = database.transaction(tx -> JobLogs.from(tx, jobId, from, LINES_AT_ONCE));
       for (Line line : lines) {
         LogEvent data = new LogEvent(line.atMs(), line.kind(), line.text());
-        out.send(event("log", data).id(Long.toString(line.seq())));
+        out.send(event("log", data).id(Long.toString(firstId + line.seq())));
         next = line.seq() + 1;
       }
       if (lines.size() < LINES_AT_ONCE) {
