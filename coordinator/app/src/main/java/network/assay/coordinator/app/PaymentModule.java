@@ -75,10 +75,18 @@ public final class PaymentModule {
     Bytes32 secret = Keccak.hash("assay/x402/results/v1".getBytes(UTF_8), key.secretBytes());
     PaymentService paymentService =
         new PaymentService(database, chain, parts.calls(), parts.quotes(), secret, clockMs, wake);
-    this.results = new ResultChecks(database, parts.committee(), paymentService::heldSecret, clockMs);
+    this.results =
+        new ResultChecks(database, parts.committee(), paymentService::heldSecret, clockMs);
     this.payments =
         new PaymentFollower(
-            database, chain, parts.calls(), parts.intake(), paymentService, results, sentAs, clockMs);
+            database,
+            chain,
+            parts.calls(),
+            parts.intake(),
+            paymentService,
+            results,
+            sentAs,
+            clockMs);
     Budgets budgets = new Budgets(database, chain, parts.calls(), clockMs, wake);
     PaymentSessionService sessionService =
         new PaymentSessionService(

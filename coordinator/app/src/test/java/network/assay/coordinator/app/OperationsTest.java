@@ -29,6 +29,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import network.assay.contracts.bindings.abi.JobMarketAbi;
 import network.assay.contracts.client.governance.internal.Pauses;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.coordinator.app.postgres.PostgresServer;
 import org.junit.jupiter.api.AfterAll;
@@ -39,8 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import tools.jackson.databind.JsonNode;
-import network.assay.contracts.protocol.JobIds;
-import network.assay.contracts.protocol.Bytes32;
 
 /** Probes, metrics and shutdown of coordinators on an external database. */
 @Tag("integration")

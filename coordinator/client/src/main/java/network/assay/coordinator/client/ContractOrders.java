@@ -1,6 +1,5 @@
 package network.assay.coordinator.client;
 
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Base64;
@@ -125,7 +124,8 @@ public final class ContractOrders {
   public static long gas(long wanted) {
     if (wanted < 0 || wanted > CALLBACK_GAS_MAX) {
       throw new ConsumerException(
-          "CALLBACK_GAS", "The callback gas must be from 0 to %d, but is %d.".formatted(CALLBACK_GAS_MAX, wanted));
+          "CALLBACK_GAS",
+          "The callback gas must be from 0 to %d, but is %d.".formatted(CALLBACK_GAS_MAX, wanted));
     }
     return wanted;
   }

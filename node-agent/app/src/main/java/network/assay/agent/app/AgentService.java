@@ -364,9 +364,7 @@ final class AgentService implements AgentControl, AutoCloseable {
         ? HealthReading.up(unfinished + " unfinished jobs")
         : HealthReading.degraded(
             "no offer is active: "
-                + (offerError.isEmpty()
-                    ? "the coordinator has not accepted one yet"
-                    : offerError));
+                + (offerError.isEmpty() ? "the coordinator has not accepted one yet" : offerError));
   }
 
   @Override

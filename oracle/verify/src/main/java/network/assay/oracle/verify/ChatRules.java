@@ -20,7 +20,8 @@ final class ChatRules implements WorkRules {
 
   @Override
   public EqualityChecks commit(EqualityChecks checks, WorkCommit commit, JobSpec spec) {
-    return checks.and("WRONG_COMMIT_SEED", commit.seed().isZero(), true)
+    return checks
+        .and("WRONG_COMMIT_SEED", commit.seed().isZero(), true)
         .and("WRONG_COMMIT_OPERANDS", commit.operandRoot(), spec.inputRoot())
         .and("WRONG_COMMIT_UNITS", commit.units(), 1L)
         .and("WRONG_COMMIT_ROWS", commit.rows(), 1L)

@@ -29,7 +29,8 @@ final class ContainerRules implements WorkRules {
 
   @Override
   public EqualityChecks commit(EqualityChecks checks, WorkCommit commit, JobSpec spec) {
-    return checks.and("WRONG_COMMIT_SEED", commit.seed().isZero(), true)
+    return checks
+        .and("WRONG_COMMIT_SEED", commit.seed().isZero(), true)
         .and("WRONG_COMMIT_OPERANDS", commit.operandRoot(), spec.inputRoot())
         .and("WRONG_COMMIT_UNITS", commit.units(), 1L)
         .and("WRONG_COMMIT_ROWS", commit.rows(), 1L);
@@ -80,7 +81,8 @@ final class ContainerRules implements WorkRules {
    *
    * @param sealedBytes the size of the encrypted result
    */
-  static EqualityChecks declared(ContainerEvidence evidence, JobSpec spec, long sealedBytes, int exitCode) {
+  static EqualityChecks declared(
+      ContainerEvidence evidence, JobSpec spec, long sealedBytes, int exitCode) {
     ContainerJob declared = spec.container().orElseThrow();
     String good = "what the job declares";
     return EqualityChecks.start()

@@ -27,7 +27,8 @@ final class ProgramRules implements WorkRules {
 
   @Override
   public EqualityChecks commit(EqualityChecks checks, WorkCommit commit, JobSpec spec) {
-    return checks.and("WRONG_COMMIT_OPERANDS", commit.operandRoot(), spec.inputRoot())
+    return checks
+        .and("WRONG_COMMIT_OPERANDS", commit.operandRoot(), spec.inputRoot())
         .and("WRONG_COMMIT_UNITS", commit.units(), 1L)
         .and("WRONG_COMMIT_ROWS", commit.rows(), 1L);
   }

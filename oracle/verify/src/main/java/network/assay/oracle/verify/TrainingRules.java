@@ -21,7 +21,8 @@ final class TrainingRules implements WorkRules {
 
   @Override
   public EqualityChecks commit(EqualityChecks checks, WorkCommit commit, JobSpec spec) {
-    return checks.and("WRONG_COMMIT_SEED", commit.seed().isZero(), true)
+    return checks
+        .and("WRONG_COMMIT_SEED", commit.seed().isZero(), true)
         .and("WRONG_COMMIT_OPERANDS", commit.operandRoot(), spec.inputRoot());
   }
 

@@ -168,7 +168,8 @@ final class Broadcaster {
     boolean isCrowded = bid.refusal != null && nonce - view.nonce() >= POOL_SLOTS_MIN;
     bid.crowdedAtNonce = isCrowded ? view.nonce() : -1;
     if (lastError == null && bid.refusal != null && !isCrowded) {
-      lastError = "transaction " + bid.attempt.hash() + " was not taken: " + bid.refusal.getMessage();
+      lastError =
+          "transaction " + bid.attempt.hash() + " was not taken: " + bid.refusal.getMessage();
     }
   }
 

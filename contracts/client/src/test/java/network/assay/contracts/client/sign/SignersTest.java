@@ -13,10 +13,10 @@ import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Secp256k1;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.web3j.crypto.Sign;
 import org.web3j.crypto.SignedRawTransaction;
 import org.web3j.crypto.TransactionDecoder;
-import org.junit.jupiter.api.Timeout;
 
 class SignersTest {
   private static final Secp256k1.PrivateKey KEY =
@@ -97,7 +97,8 @@ class SignersTest {
     String file =
         KeystoreV3.encrypt(KEY, "correct")
             .replace("\"scrypt\"", "\"pbkdf2\"")
-            .replaceAll("\"n\":\\d+,\"p\":\\d+,\"r\":\\d+", "\"c\":2000000000,\"prf\":\"hmac-sha256\"");
+            .replaceAll(
+                "\"n\":\\d+,\"p\":\\d+,\"r\":\\d+", "\"c\":2000000000,\"prf\":\"hmac-sha256\"");
     assertThatThrownBy(() -> KeystoreV3.decrypt(file, "correct"))
         .hasMessageContaining("2000000000 rounds of PBKDF2");
   }

@@ -113,8 +113,8 @@ public final class OutboxWorker implements AutoCloseable {
       var _ =
           sender
               .send(claimed.entry().key(), claimed.entry().call())
-              .whenComplete((sent, error) ->
-                  Thread.startVirtualThread(() -> complete(claimed, sent, error)));
+              .whenComplete(
+                  (sent, error) -> Thread.startVirtualThread(() -> complete(claimed, sent, error)));
     } catch (RuntimeException e) {
       inFlight.remove(claimed.entry().key());
       throw e;

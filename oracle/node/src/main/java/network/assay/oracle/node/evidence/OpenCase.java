@@ -84,7 +84,11 @@ final class OpenCase {
     if (phase != tracedPhase) {
       long nowMs = System.currentTimeMillis();
       spans.span(
-          facts.jobId(), tracedPhase.name().toLowerCase(Locale.ROOT), phaseSinceMs, nowMs, waitedFor);
+          facts.jobId(),
+          tracedPhase.name().toLowerCase(Locale.ROOT),
+          phaseSinceMs,
+          nowMs,
+          waitedFor);
       tracedPhase = phase;
       phaseSinceMs = nowMs;
     }
@@ -94,7 +98,8 @@ final class OpenCase {
   /** Emits the trace spans of the last phase and of the whole job. */
   void traceEnd(JobSpans spans, String how) {
     long nowMs = System.currentTimeMillis();
-    spans.span(facts.jobId(), tracedPhase.name().toLowerCase(Locale.ROOT), phaseSinceMs, nowMs, how);
+    spans.span(
+        facts.jobId(), tracedPhase.name().toLowerCase(Locale.ROOT), phaseSinceMs, nowMs, how);
     spans.span(facts.jobId(), JobSpans.WHOLE, begunMs, nowMs, how);
   }
 

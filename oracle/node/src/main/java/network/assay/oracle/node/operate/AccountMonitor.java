@@ -166,7 +166,9 @@ public final class AccountMonitor implements GasAllowance {
   public Optional<String> closed() {
     return perDayMaxWei
         .filter(max ->
-            last().filter(snapshot -> snapshot.gas().spentTodayWei().compareTo(max) >= 0).isPresent())
+            last()
+                .filter(snapshot -> snapshot.gas().spentTodayWei().compareTo(max) >= 0)
+                .isPresent())
         .map(max ->
             "today's "
                 + max.divide(BigInteger.TEN.pow(9))
@@ -197,13 +199,16 @@ public final class AccountMonitor implements GasAllowance {
   private boolean isEmpty() {
     return outlook()
         .map(GasOutlook::isShort)
-        .orElseGet(() -> last().filter(snapshot -> snapshot.gas().balanceWei().signum() == 0).isPresent());
+        .orElseGet(
+            () -> last().filter(snapshot -> snapshot.gas().balanceWei().signum() == 0).isPresent());
   }
 
   /** Like {@link #share}, but reads the current balance from the chain, and so may throw. */
   public boolean isWithinShareNow(int percent) {
     return share(percent).closed().isEmpty()
-        && last().filter(snapshot -> exceeds(percent, snapshot.gas(), queries.gasBalanceWei())).isEmpty();
+        && last()
+            .filter(snapshot -> exceeds(percent, snapshot.gas(), queries.gasBalanceWei()))
+            .isEmpty();
   }
 
   private boolean exceeds(int percent, Gas gas, BigInteger balanceNowWei) {

@@ -43,12 +43,14 @@ public final class Gauges {
         "seated",
         () -> ofCommittee(inside, c -> c.indexOf(inside.parts().key().address()) < 0 ? 0 : 1));
     metrics.shared().disk(dataFolder);
-    metrics.measure("gas_balance_gwei", () -> of(watch, snapshot -> gwei(snapshot.gas().balanceWei())));
+    metrics.measure(
+        "gas_balance_gwei", () -> of(watch, snapshot -> gwei(snapshot.gas().balanceWei())));
     metrics.measure(
         "gas_spent_today_gwei", () -> of(watch, snapshot -> gwei(snapshot.gas().spentTodayWei())));
     metrics.shared().gas(watch::outlook);
     metrics.measure(
-        "stake_dollars", () -> of(watch, snapshot -> snapshot.bond().active().doubleValue() / DOLLAR));
+        "stake_dollars",
+        () -> of(watch, snapshot -> snapshot.bond().active().doubleValue() / DOLLAR));
     metrics.measure(
         "stake_wanted_dollars",
         () -> of(watch, snapshot -> snapshot.params().bondMin().doubleValue() / DOLLAR));

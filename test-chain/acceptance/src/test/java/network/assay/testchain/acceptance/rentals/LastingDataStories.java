@@ -23,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import network.assay.testchain.fixtures.TestInputs;
 import tools.jackson.databind.JsonNode;
-import java.time.Duration;
 
 /** What a Compose file declares as lasting outlives its machine. */
 final class LastingDataStories {

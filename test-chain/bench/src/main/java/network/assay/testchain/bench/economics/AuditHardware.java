@@ -2,9 +2,9 @@ package network.assay.testchain.bench.economics;
 
 import java.util.Optional;
 import java.util.stream.Stream;
+import network.assay.contracts.service.cli.OptionHeading;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Option;
-import network.assay.contracts.service.cli.OptionHeading;
 
 /**
  * The assumptions about an oracle's hardware for large checkpoints. Rates are sustained, not peak.

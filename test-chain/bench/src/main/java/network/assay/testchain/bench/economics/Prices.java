@@ -2,8 +2,8 @@ package network.assay.testchain.bench.economics;
 
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.inference.InferenceWindow;
-import picocli.CommandLine.Option;
 import network.assay.contracts.service.cli.OptionHeading;
+import picocli.CommandLine.Option;
 
 /** The assumptions about one day. Each provider has one GPU. */
 @OptionHeading("Prices")

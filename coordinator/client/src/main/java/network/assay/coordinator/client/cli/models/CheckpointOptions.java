@@ -3,10 +3,10 @@ package network.assay.coordinator.client.cli.models;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import network.assay.contracts.service.cli.OptionHeading;
 import network.assay.oracle.models.listing.EngineSetup;
 import network.assay.oracle.models.listing.ListingOptions;
 import picocli.CommandLine.Option;
-import network.assay.contracts.service.cli.OptionHeading;
 
 /** The options that describe and calibrate a checkpoint. */
 @OptionHeading("Checkpoints")

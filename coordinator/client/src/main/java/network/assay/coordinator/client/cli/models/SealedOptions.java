@@ -2,13 +2,13 @@ package network.assay.coordinator.client.cli.models;
 
 import java.util.Optional;
 import java.util.function.Consumer;
+import network.assay.contracts.service.cli.OptionHeading;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.manifest.SealedServing;
 import network.assay.oracle.models.listing.ListingOptions;
 import network.assay.oracle.models.store.ModelStore;
 import picocli.CommandLine.Option;
-import network.assay.contracts.service.cli.OptionHeading;
 
 /** The options that list a checkpoint for TEEs alone. */
 @OptionHeading("Checkpoints")

@@ -285,7 +285,9 @@ public final class OrderAndWait {
     /** Returns a listener that prints each change of state, and streams a container's output. */
     Consumer<JobStatus> progress(JobRequest request) {
       boolean streams = request.container().isPresent() && request.replicas().isEmpty();
-      return streams ? statusPrinter(err).andThen(status -> log.follow(status.orderHash())) : statusPrinter(err);
+      return streams
+          ? statusPrinter(err).andThen(status -> log.follow(status.orderHash()))
+          : statusPrinter(err);
     }
   }
 

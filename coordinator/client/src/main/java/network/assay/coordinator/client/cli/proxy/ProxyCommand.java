@@ -12,12 +12,10 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -152,7 +150,10 @@ public final class ProxyCommand implements Callable<Integer> {
         ProxyServer server = ProxyServer.start(client, port, audit, access)) {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(stopRequested, stopped)));
       announce(
-          server, client, endpoints != null, apiKey.isPresent() || new NamedKeys(receipts.data).areInUse());
+          server,
+          client,
+          endpoints != null,
+          apiKey.isPresent() || new NamedKeys(receipts.data).areInUse());
       if (sealed) {
         spec.commandLine()
             .getErr()
@@ -175,7 +176,11 @@ public final class ProxyCommand implements Callable<Integer> {
     } catch (BindException e) {
       throw new ConsumerException(
           "PORT_IN_USE",
-          "Port " + port + " is not available on " + clients.listen + ". Choose another with --port.",
+          "Port "
+              + port
+              + " is not available on "
+              + clients.listen
+              + ". Choose another with --port.",
           e);
     } catch (IOException | IllegalArgumentException e) {
       throw new ConsumerException("CANNOT_START", String.valueOf(e.getMessage()), e);
@@ -277,7 +282,8 @@ public final class ProxyCommand implements Callable<Integer> {
             within("--max-requests", load.requestsMax, 1, 1_000_000),
             1_000_000 * within("--max-buffered", load.bufferedMb, 3, 2_000));
     idleTimeout.ifPresent(text -> settings.idleTimeout(idleTime(text)));
-    receipts.textMb.ifPresent(mb -> settings.textMax(1_000_000L * within("--max-text", mb, 1, 1_000_000)));
+    receipts.textMb.ifPresent(
+        mb -> settings.textMax(1_000_000L * within("--max-text", mb, 1, 1_000_000)));
     receipts.keepDays.ifPresent(
         days -> settings.keepReceipts(Duration.ofDays(within("--keep-receipts", days, 1, 36_500))));
     return sealed ? settings.sealed(attestation.rules().apply(book.chainId())) : settings;

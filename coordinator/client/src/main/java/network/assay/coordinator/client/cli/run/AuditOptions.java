@@ -36,6 +36,7 @@ final class AuditOptions {
     }
     OwnerCheck check =
         rpc.isEmpty() ? OwnerCheck.NONE : OwnerCheck.onChain(rpc, options.addressBook());
-    return Optional.of(new AuditedJobs(options.orders(), new AuditRule(sharePercent), notices, check));
+    return Optional.of(
+        new AuditedJobs(options.orders(), new AuditRule(sharePercent), notices, check));
   }
 }

@@ -110,7 +110,8 @@ final class MachineOrders {
       }
       // A machine that fails to start then ties up less of the wallet.
       long escrowS = wanted.startTimeoutS() + RentalTerms.TRANCHE_LEAD_S;
-      Revision started = target.withStart(folder.startId()).withFallback(fleet.ledger().goodRevision());
+      Revision started =
+          target.withStart(folder.startId()).withFallback(fleet.ledger().goodRevision());
       fleet.order(new Machines.Order(started, perSecond, seconds, escrowS, owners));
       refusal = Optional.empty();
     } catch (ConsumerException e) {

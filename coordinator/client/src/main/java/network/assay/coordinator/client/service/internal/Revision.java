@@ -113,8 +113,7 @@ public record Revision(
     if (volume.isEmpty() || goodId.isEmpty()) {
       return this;
     }
-    return with(
-        Map.of(ServiceTerms.REVISION_VARIABLE, id, ServiceTerms.FALLBACK_VARIABLE, goodId));
+    return with(Map.of(ServiceTerms.REVISION_VARIABLE, id, ServiceTerms.FALLBACK_VARIABLE, goodId));
   }
 
   private Revision with(Map<String, String> variables) {

@@ -14,12 +14,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import network.assay.agent.runtime.container.host.Disk;
 import network.assay.agent.runtime.files.Utf8Paths;
 import network.assay.contracts.support.UploadedFile;
-import java.util.TreeSet;
 
 /**
  * Copies a consumer's edits into a folder of its volume, before any program runs. A restored

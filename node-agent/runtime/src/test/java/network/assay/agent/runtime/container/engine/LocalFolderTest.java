@@ -7,15 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import network.assay.agent.runtime.container.engine.LocalFolder.Outcome;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
+import network.assay.contracts.support.UploadedFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import java.util.Map;
-import java.util.HashMap;
-import network.assay.contracts.support.UploadedFile;
-import network.assay.contracts.protocol.service.internal.ServiceTerms;
 
 class LocalFolderTest {
   @TempDir Path root;
@@ -64,7 +64,10 @@ class LocalFolderTest {
         AddedFiles.of(
             folder,
             Map.of(
-                ServiceTerms.REVISION_VARIABLE, revision, ServiceTerms.FALLBACK_VARIABLE, fallback));
+                ServiceTerms.REVISION_VARIABLE,
+                revision,
+                ServiceTerms.FALLBACK_VARIABLE,
+                fallback));
     added.withdraw();
     assertThat(folder.update(false, obstacles::add)).isEqualTo(Outcome.COPIED);
     added.recordCreated();
@@ -171,7 +174,9 @@ class LocalFolderTest {
   void anEmptyFolderNeedsNoRecord() throws IOException {
     Path empty = Files.createDirectory(saved.resolveSibling("folder.data"));
 
-    assertThat(new LocalFolder(given, empty, (int) Files.getAttribute(root, "unix:uid"), 1 << 20).update(false, obstacles::add))
+    assertThat(
+            new LocalFolder(given, empty, (int) Files.getAttribute(root, "unix:uid"), 1 << 20)
+                .update(false, obstacles::add))
         .isEqualTo(Outcome.COPIED);
     assertThat(empty.resolve("train.sh")).hasContent("first");
   }

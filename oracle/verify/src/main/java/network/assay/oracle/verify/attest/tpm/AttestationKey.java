@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,7 +23,6 @@ import network.assay.oracle.verify.attest.x509.Chains;
 import network.assay.oracle.verify.attest.x509.Crl;
 import network.assay.oracle.verify.attest.x509.LinkCache;
 import network.assay.oracle.verify.attest.x509.Pem;
-import java.util.Comparator;
 
 /**
  * Establishes trust in the attestation key (AK) that signed a TPM quote. Unless a confidential VM's
