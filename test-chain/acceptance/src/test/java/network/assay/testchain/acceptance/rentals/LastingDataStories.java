@@ -189,8 +189,8 @@ final class LastingDataStories {
                 volumes: ["./conf:/srv"]
                 command: [sh, -c, "date >>/srv/starts; test ! -e /srv/bad.conf && exec httpd -f -p 8000 -h /srv"]
             """);
-    JsonNode service =
-        serve("back", options(image("busybox", "/bin/sh"), file.toString(), "--public"));
+    String image = "--with-image=" + image("busybox", "/bin/sh");
+    JsonNode service = serve("back", file.toString(), image, "--disk=200Mi", "--public");
     String address = service.path("address").asString();
 
     Files.writeString(project.resolve("conf/index.html"), "second");
