@@ -14,12 +14,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import network.assay.agent.runtime.container.host.Disk;
 import network.assay.agent.runtime.files.Utf8Paths;
 import network.assay.contracts.support.UploadedFile;
+import java.util.NavigableMap;
 
 /**
  * Copies a consumer's edits into a folder of its volume, before any program runs. A restored
@@ -30,7 +30,7 @@ final class LocalFolder {
   private final Path saved;
   private final int owner;
   private final long diskBytes;
-  private final Map<String, UploadedFile> created = new TreeMap<>();
+  private final Map<String, Change> changes = new TreeMap<>();
 
   /**
    * Pairs a local folder with its copy in the volume.
@@ -55,6 +55,20 @@ final class LocalFolder {
     NO_RECORD,
     /** Nothing was copied, because a link or a folder is where a file belongs, or the reverse. */
     BLOCKED
+  }
+
+  /** What an upload did to one path. */
+  enum Change {
+    CREATED,
+    CREATED_FOLDER,
+    REPLACED,
+    /** The volume had this content already, so only the record changed. */
+    MATCHED;
+
+    /** The effect of both. Replacing a file does not change where it came from. */
+    Change followedBy(Change later) {
+      return later == REPLACED ? this : later;
+    }
   }
 
   /** Fills a folder that the volume did not have. */
@@ -87,38 +101,67 @@ final class LocalFolder {
         edited.add(path);
       }
     }
-    boolean isKnown = record.isPresent() || isEmpty();
+    boolean isKnown = record.isPresent() || isEmpty(saved);
     List<String> conflicts = isKnown ? changedByMachine(edited, uploaded) : edited;
     if (!overwrites && !conflicts.isEmpty()) {
       conflicts.forEach(obstacles);
       return isKnown ? Outcome.CONFLICT : Outcome.NO_RECORD;
     }
-    uploaded.putAll(local);
+    for (var file : local.entrySet()) {
+      if (!file.getValue().equals(uploaded.put(file.getKey(), file.getValue()))) {
+        changes.put(file.getKey(), Change.MATCHED); // unless it is copied below
+      }
+    }
     copy(edited, uploaded);
     return Outcome.COPIED;
   }
 
-  /** The files that were copied and did not exist in the volume before. */
-  Map<String, UploadedFile> created() {
-    return created;
+  /** What {@link #seed} or {@link #update} has done, by path. */
+  Map<String, Change> changes() {
+    return changes;
   }
 
-  /** Deletes and returns those uploads that the order lacks, unless a machine has changed them. */
-  Set<String> withdraw(Set<String> paths) throws IOException {
-    Map<String, UploadedFile> uploaded = new TreeMap<>(record(paths).orElse(Map.of()));
-    Set<String> deleted = new TreeSet<>();
-    for (String path : paths) {
-      UploadedFile last = uploaded.get(path);
-      boolean isWanted = Files.isRegularFile(given.resolve(Utf8Paths.of(path)));
-      if (last != null && !isWanted && !isBlocked(path) && last.isAt(inVolume(path))) {
+  /** Deletes what was created and is not in this order, unless a machine has changed it. */
+  void withdraw(NavigableMap<String, Change> earlier) throws IOException {
+    Map<String, UploadedFile> uploaded = new TreeMap<>(record(earlier.keySet()).orElse(Map.of()));
+    // In descending order, a folder follows its files.
+    for (var entry : earlier.descendingMap().entrySet()) {
+      String path = entry.getKey();
+      if (entry.getValue() == Change.CREATED_FOLDER && isEmptyFolder(path)) {
         Files.delete(inVolume(path));
-        deleted.add(path);
+      } else if (entry.getValue() == Change.CREATED
+          && !Files.isRegularFile(given.resolve(Utf8Paths.of(path)))
+          && isAsUploaded(path, uploaded)) {
+        Files.delete(inVolume(path));
+        uploaded.remove(path);
       }
     }
-    if (uploaded.keySet().removeAll(deleted)) {
-      writeRecord(recordFile(), uploaded);
+    writeRecord(uploaded);
+  }
+
+  /** Brings back this order's version of each changed file, unless a machine has written it. */
+  void revert(Map<String, Change> earlier) throws IOException {
+    Map<String, UploadedFile> uploaded = new TreeMap<>(record(earlier.keySet()).orElse(Map.of()));
+    for (var file : local().entrySet()) {
+      Change change = earlier.get(file.getKey());
+      if (change != null) {
+        if (change != Change.MATCHED && isAsUploaded(file.getKey(), uploaded)) {
+          copyFile(file.getKey());
+        }
+        uploaded.put(file.getKey(), file.getValue());
+      }
     }
-    return deleted;
+    writeRecord(uploaded);
+  }
+
+  private boolean isAsUploaded(String path, Map<String, UploadedFile> uploaded) throws IOException {
+    UploadedFile last = uploaded.get(path);
+    return last != null && !isBlocked(path) && last.isAt(inVolume(path));
+  }
+
+  private boolean isEmptyFolder(String path) throws IOException {
+    boolean hasOnlyFolders = !isBlocked(path + "/any");
+    return hasOnlyFolders && Files.isDirectory(inVolume(path)) && isEmpty(inVolume(path));
   }
 
   private Map<String, UploadedFile> local() throws IOException {
@@ -133,8 +176,8 @@ final class LocalFolder {
     return saved.resolve(Utf8Paths.of(path));
   }
 
-  private boolean isEmpty() throws IOException {
-    try (Stream<Path> entries = Files.list(saved)) {
+  private static boolean isEmpty(Path folder) throws IOException {
+    try (Stream<Path> entries = Files.list(folder)) {
       return entries.findAny().isEmpty();
     }
   }
@@ -193,20 +236,24 @@ final class LocalFolder {
 
   private void copy(Collection<String> paths, Map<String, UploadedFile> record) throws IOException {
     for (String path : paths) {
-      copyFile(path, Objects.requireNonNull(record.get(path)));
+      copyFile(path);
     }
-    writeRecord(recordFile(), record);
+    writeRecord(record);
   }
 
-  void writeRecord(Path file, Map<String, UploadedFile> files) throws IOException {
-    if (!Files.isDirectory(file, NOFOLLOW_LINKS)) {
-      UploadedFile.write(file, files);
-      Disk.own(file, owner, "rw-r--r--");
+  private void writeRecord(Map<String, UploadedFile> record) throws IOException {
+    if (!Files.isDirectory(recordFile(), NOFOLLOW_LINKS)) {
+      UploadedFile.write(recordFile(), record);
+      ownRecord(recordFile());
     }
+  }
+
+  void ownRecord(Path file) throws IOException {
+    Disk.own(file, owner, "rw-r--r--");
   }
 
   /** A replaced file keeps its owner and mode. MySQL ignores a file that anybody may change. */
-  private void copyFile(String path, UploadedFile content) throws IOException {
+  private void copyFile(String path) throws IOException {
     Path file = inVolume(path);
     createFolder(Objects.requireNonNull(file.getParent()));
     boolean isNew = Files.notExists(file, NOFOLLOW_LINKS);
@@ -215,14 +262,15 @@ final class LocalFolder {
     }
     if (isNew) {
       Disk.own(file, owner, "rwxr-xr-x");
-      created.put(path, content);
     }
+    changes.put(path, isNew ? Change.CREATED : Change.REPLACED);
   }
 
   private void createFolder(Path folder) throws IOException {
     if (Files.notExists(folder, NOFOLLOW_LINKS)) {
       createFolder(Objects.requireNonNull(folder.getParent()));
       Disk.share(folder, owner);
+      changes.put(Utf8Paths.text(saved.relativize(folder)), Change.CREATED_FOLDER);
     }
   }
 }

@@ -126,14 +126,16 @@ public final class RunMounts {
             source(folder, mount),
             ContainerUser.OWNER + userOf(mount, spec.options().setup()),
             spec.limits().diskBytes());
-    AddedFiles added = AddedFiles.of(local, spec.env());
+    UpdateJournal journal = UpdateJournal.of(local, spec.env());
     try {
       if (isNew) {
         local.seed();
       } else {
-        added.withdraw();
+        journal.undoFailedUpdates();
         String overwritten = spec.env().getOrDefault(ContainerRules.OVERWRITE, "");
-        boolean overwrites = List.of(overwritten.split(",", -1)).contains(mount.name());
+        // A service's revision keeps --overwrite, which applied to its first start.
+        boolean overwrites =
+            !journal.isFallback() && List.of(overwritten.split(",", -1)).contains(mount.name());
         List<String> obstacles = new ArrayList<>();
         LocalFolder.Outcome outcome =
             local.update(overwrites, path -> obstacles.add(mount.target() + "/" + path));
@@ -141,7 +143,7 @@ public final class RunMounts {
           report(folder, mount, outcome, obstacles);
         }
       }
-      added.recordCreated();
+      journal.recordChanges();
       return true;
     } catch (IOException _) {
       return false;

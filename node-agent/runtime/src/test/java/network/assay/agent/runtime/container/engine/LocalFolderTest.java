@@ -16,6 +16,7 @@ import network.assay.contracts.support.UploadedFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import java.util.Properties;
 
 class LocalFolderTest {
   @TempDir Path root;
@@ -60,17 +61,17 @@ class LocalFolderTest {
   /** Starts a machine of a service, as {@link RunMounts} does. */
   private void start(String revision, String fallback) throws IOException {
     folder = new LocalFolder(given, saved, (int) Files.getAttribute(root, "unix:uid"), 1 << 20);
-    AddedFiles added =
-        AddedFiles.of(
+    UpdateJournal journal =
+        UpdateJournal.of(
             folder,
             Map.of(
                 ServiceTerms.REVISION_VARIABLE,
                 revision,
                 ServiceTerms.FALLBACK_VARIABLE,
                 fallback));
-    added.withdraw();
+    journal.undoFailedUpdates();
     assertThat(folder.update(false, obstacles::add)).isEqualTo(Outcome.COPIED);
-    added.recordCreated();
+    journal.recordChanges();
   }
 
   @Test
@@ -86,13 +87,41 @@ class LocalFolderTest {
 
     start("first", "first");
 
-    assertThat(saved.resolve("conf")).isEmptyDirectory();
+    assertThat(saved.resolve("conf")).doesNotExist();
     assertThat(saved.resolve("queue.db")).hasContent("rows");
     assertThat(saved.resolve("train.sh")).hasContent("first");
 
     write(given, "conf/bad.conf", "still broken");
     start("fourth", "first");
     assertThat(saved.resolve("conf/bad.conf")).hasContent("still broken");
+  }
+
+  @Test
+  void aRollbackRevertsTheOtherEditsIfTheProgramChangedOne() throws IOException {
+    write(given, "train.sh", "broken");
+    write(given, "lib/état = 1.db", "new schema");
+    start("second", "first");
+    write(saved, "lib/état = 1.db", "rows");
+    write(given, "train.sh", "first");
+    write(given, "lib/état = 1.db", "empty");
+
+    start("first", "first");
+
+    assertThat(saved.resolve("train.sh")).hasContent("first");
+    assertThat(saved.resolve("lib/état = 1.db")).hasContent("rows");
+  }
+
+  @Test
+  void aRollbackKeepsTheMachinesDataAlthoughTheUpdateHadACopyOfIt() throws IOException {
+    write(saved, "lib/état = 1.db", "rows");
+    write(given, "lib/état = 1.db", "rows");
+    start("second", "first");
+    write(given, "lib/état = 1.db", "empty");
+
+    start("first", "first");
+    start("first", "first");
+
+    assertThat(saved.resolve("lib/état = 1.db")).hasContent("rows");
   }
 
   @Test
@@ -115,16 +144,22 @@ class LocalFolderTest {
     Files.createSymbolicLink(saved.resolve("link"), root.resolve("host"));
     UploadedFile key = UploadedFile.of(root.resolve("host/key"));
     Map<String, UploadedFile> uploads = new HashMap<>();
-    Map<String, UploadedFile> added = new HashMap<>();
+    Properties journal = new Properties();
+    journal.putAll(Map.of(".fallback", "first", "link/empty", "CREATED_FOLDER"));
+    Files.createDirectory(root.resolve("host/empty"));
     for (String path : List.of("../../host/key", root + "/host/key", "link/key", "a\0b")) {
       uploads.put(path, key);
-      added.put("first/" + path, key);
+      journal.setProperty(path, "CREATED");
     }
     UploadedFile.write(folder.sibling(".uploads."), uploads);
-    UploadedFile.write(folder.sibling(".added."), added);
+    try (var out = Files.newOutputStream(folder.sibling(".updates."))) {
+      journal.store(out, null);
+    }
 
     start("first", "first");
 
+    assertThat(folder.sibling(".updates.")).as("the journal was read").doesNotExist();
+    assertThat(root.resolve("host/empty")).exists();
     assertThat(root.resolve("host/key")).hasContent("secret");
   }
 
