@@ -124,7 +124,7 @@ public final class ServiceHttp implements AutoCloseable {
   }
 
   private synchronized void deferHost(String host, Duration wait) {
-    quietUntilNs.put(host, System.nanoTime() + wait.toNanos());
+    quietUntilNs.merge(host, System.nanoTime() + wait.toNanos(), Math::max);
   }
 
   private void awaitBackoff(String host) {
