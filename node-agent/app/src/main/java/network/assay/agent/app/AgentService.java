@@ -135,7 +135,7 @@ final class AgentService implements AgentControl, AutoCloseable {
     availability(ports).awaitFirstTest();
     AgentLoop loop =
         new AgentLoop(
-            ports, AgentLoop.Rhythm.defaults(), l -> book(config, ports, signer, bucketS, l));
+            ports, AgentLoop.Intervals.defaults(), l -> book(config, ports, signer, bucketS, l));
     List<OfferPublisher> offers = new ArrayList<>();
     Supplier<List<Bytes32>> ready =
         () -> ports.capabilities().ready().stream().filter(id -> !gpus.blocks(id)).toList();
@@ -313,16 +313,16 @@ final class AgentService implements AgentControl, AutoCloseable {
     return ports;
   }
 
-  private String trouble() {
+  private String lastError() {
     return gpus.hasOnlyFailedGpus()
         ? gpus.faults().summary()
-        : gate.obstacle().orElseGet(loop::trouble);
+        : gate.obstacle().orElseGet(loop::lastError);
   }
 
   /** Lists all problems, including failed self-tests and GPU faults that stop only some offers. */
-  private String troubleAndFailures() {
+  private String errorAndFailures() {
     return Stream.concat(
-            Stream.of(trouble(), driverProblem.get().orElse(""), gpus.faults().summary()),
+            Stream.of(lastError(), driverProblem.get().orElse(""), gpus.faults().summary()),
             availability(ports).failures().stream())
         .filter(text -> !text.isEmpty())
         .distinct()
@@ -335,8 +335,8 @@ final class AgentService implements AgentControl, AutoCloseable {
 
   private String offerError() {
     return offers.stream()
-        .map(OfferPublisher::trouble)
-        .filter(trouble -> !trouble.isEmpty())
+        .map(OfferPublisher::lastError)
+        .filter(lastError -> !lastError.isEmpty())
         .findFirst()
         .orElse("");
   }
@@ -344,7 +344,7 @@ final class AgentService implements AgentControl, AutoCloseable {
   HealthReading health() {
     String offerError = offerError();
     return health(
-        troubleAndFailures(),
+        errorAndFailures(),
         drain.isOn() || (standing().size() == offers.size() && offerError.isEmpty()),
         offerError,
         loop.book().lines().size());
@@ -356,9 +356,9 @@ final class AgentService implements AgentControl, AutoCloseable {
    * @param sellsAsWanted true if the offers are active, or the agent is not meant to have any
    */
   static HealthReading health(
-      String trouble, boolean sellsAsWanted, String offerError, int unfinished) {
-    if (!trouble.isEmpty()) {
-      return HealthReading.degraded(trouble);
+      String lastError, boolean sellsAsWanted, String offerError, int unfinished) {
+    if (!lastError.isEmpty()) {
+      return HealthReading.degraded(lastError);
     }
     return sellsAsWanted
         ? HealthReading.up(unfinished + " unfinished jobs")
@@ -380,12 +380,12 @@ final class AgentService implements AgentControl, AutoCloseable {
             .map(card -> card.with(availability(ports)))
             .toList(),
         ports.tee().describe(),
-        troubleAndFailures(),
+        errorAndFailures(),
         drain.isOn(),
         offers.isEmpty() && !isWithdrawn() && jobs.isEmpty()
             ? Idleness.of(inference)
             : Idleness.of(
-                untilS == 0 ? troubleAndFailures() : trouble(),
+                untilS == 0 ? errorAndFailures() : lastError(),
                 drain.isOn(),
                 jobs,
                 untilS,

@@ -30,12 +30,12 @@ public record Idleness(String because, List<String> waitsFor) {
   /**
    * Derives the idle state from the agent's jobs and offers.
    *
-   * @param trouble the problem that prevents all work; empty if there is none
+   * @param lastError the problem that prevents all work; empty if there is none
    * @param offerUntilS the expiry of the active offer; 0 if there is none
    * @param offerError why no offer could be published; empty if unknown
    */
   static Idleness of(
-      String trouble, boolean draining, List<JobLine> jobs, long offerUntilS, String offerError) {
+      String lastError, boolean draining, List<JobLine> jobs, long offerUntilS, String offerError) {
     List<String> waits = new ArrayList<>();
     long reported = jobs.stream().filter(job -> job.phase().equals(Phase.REPORTED.name())).count();
     long liable = jobs.stream().filter(job -> job.phase().equals(Phase.LIABLE.name())).count();
@@ -52,8 +52,8 @@ public record Idleness(String because, List<String> waitsFor) {
     if (working > 0) {
       return new Idleness("", waits);
     }
-    if (!trouble.isEmpty()) {
-      return new Idleness("it cannot work: " + trouble, waits);
+    if (!lastError.isEmpty()) {
+      return new Idleness("it cannot work: " + lastError, waits);
     }
     if (draining) {
       return new Idleness(

@@ -32,12 +32,12 @@ public final class AgentLoop implements AutoCloseable {
    * The intervals of the periodic tasks.
    *
    * @param tick the interval at which the jobs advance
-   * @param look the interval at which the chain is polled
+   * @param poll the interval at which the chain is polled
    * @param retry the interval at which the other tasks repeat or retry
    */
-  public record Rhythm(Duration tick, Duration look, Duration retry) {
-    public static Rhythm defaults() {
-      return new Rhythm(Duration.ofMillis(100), Duration.ofMillis(500), Duration.ofSeconds(1));
+  public record Intervals(Duration tick, Duration poll, Duration retry) {
+    public static Intervals defaults() {
+      return new Intervals(Duration.ofMillis(100), Duration.ofMillis(500), Duration.ofSeconds(1));
     }
   }
 
@@ -45,7 +45,7 @@ public final class AgentLoop implements AutoCloseable {
   private record Reading(long chainTimeS, long askedMs, long latencyMs) {}
 
   private final Ports ports;
-  private final Rhythm rhythm;
+  private final Intervals intervals;
   private final TaskGroup tasks = new TaskGroup("agent");
   private final JobBook book;
   private volatile Reading reading = new Reading(0, 0, 0);
@@ -57,9 +57,9 @@ public final class AgentLoop implements AutoCloseable {
    *
    * @param books creates the {@code JobBook}, given this loop for its clock and executor
    */
-  public AgentLoop(Ports ports, Rhythm rhythm, Function<AgentLoop, JobBook> books) {
+  public AgentLoop(Ports ports, Intervals intervals, Function<AgentLoop, JobBook> books) {
     this.ports = ports;
-    this.rhythm = rhythm;
+    this.intervals = intervals;
     this.book = books.apply(this);
   }
 
@@ -104,13 +104,13 @@ public final class AgentLoop implements AutoCloseable {
   public void start(OfferPublisher... offers) throws PortException {
     readChainTime();
     book.resume();
-    tasks.every("advance the jobs", rhythm.tick(), book::tick);
-    tasks.every("read the chain", rhythm.look(), this::look);
+    tasks.every("advance the jobs", intervals.tick(), book::tick);
+    tasks.every("read the chain", intervals.poll(), this::poll);
     if (offers.length > 0 || !book.lines().isEmpty()) {
-      tasks.every("receive assignments", rhythm.retry(), () -> watch(List.of(offers)));
+      tasks.every("receive assignments", intervals.retry(), () -> watch(List.of(offers)));
     }
     for (OfferPublisher publisher : offers) {
-      tasks.every("renew an offer", rhythm.retry(), () -> renew(publisher));
+      tasks.every("renew an offer", intervals.retry(), () -> renew(publisher));
     }
   }
 
@@ -133,10 +133,10 @@ public final class AgentLoop implements AutoCloseable {
 
   /** Periodically publishes the public key with which consumers encrypt inputs for this device. */
   public void publish(InputKeyRing keys) {
-    tasks.every("publish the input key", rhythm.retry(), () -> keys.publish(ports.coordinator()));
+    tasks.every("publish the input key", intervals.retry(), () -> keys.publish(ports.coordinator()));
   }
 
-  private void look() throws PortException {
+  private void poll() throws PortException {
     try {
       readChainTime();
       chainError = "";
@@ -144,7 +144,7 @@ public final class AgentLoop implements AutoCloseable {
       chainError = String.valueOf(e.getMessage());
       throw e;
     }
-    book.look();
+    book.poll();
   }
 
   private void take(Assignment assignment) {
@@ -205,7 +205,7 @@ public final class AgentLoop implements AutoCloseable {
   }
 
   /** Returns the problem that prevents all work, or an empty string if there is none. */
-  public String trouble() {
+  public String lastError() {
     return chainError.isEmpty() ? coordinatorError : chainError;
   }
 

@@ -243,7 +243,7 @@ public final class JobBook {
   }
 
   /** Checks whether a job accepted in advance is on chain, in case the coordinator crashed. */
-  private void look(Promise promise) {
+  private void poll(Promise promise) {
     Ticket ticket = ticket(promise.assignment());
     try {
       ChainFacts facts = ports.chain().facts(ticket);
@@ -283,19 +283,19 @@ public final class JobBook {
     JobEffects effects = new JobEffects(job.ticket(), ports, signer, worker, executor);
     JobDriver driver = new JobDriver(job, machine, effects, ports, executor, now);
     if (drivers.putIfAbsent(job.jobId(), driver) == null) {
-      look(driver);
+      poll(driver);
     }
   }
 
   /** Polls the jobs' states on chain and updates the jobs. Call this about once per block. */
-  public void look() {
+  public void poll() {
     boolean arePromisesDue = arePromisesDue();
-    promises.values().stream().filter(each -> arePromisesDue || isPast(each)).forEach(this::look);
+    promises.values().stream().filter(each -> arePromisesDue || isPast(each)).forEach(this::poll);
     if (!drivers.values().stream().allMatch(this::mayRest)) {
       ports.chain().keepAwake();
     }
     lastPolls.keySet().retainAll(drivers.keySet());
-    drivers.values().stream().filter(this::isLookDue).forEach(this::look);
+    drivers.values().stream().filter(this::isPollDue).forEach(this::poll);
   }
 
   private boolean arePromisesDue() {
@@ -316,7 +316,7 @@ public final class JobBook {
   }
 
   /** Returns whether to poll the job's state now. A slow chain is polled about once per block. */
-  private boolean isLookDue(JobDriver driver) {
+  private boolean isPollDue(JobDriver driver) {
     Moment last = lastPolls.get(driver.job().jobId());
     Moment current = now.get();
     if (last != null && mayRest(driver)) {
@@ -329,7 +329,7 @@ public final class JobBook {
         || current.monotonicMs() - last.monotonicMs() > intervalMs * 3 / 2;
   }
 
-  private void look(JobDriver driver) {
+  private void poll(JobDriver driver) {
     try {
       Moment asked = now.get();
       driver.post(new Event.ChainSeen(ports.chain().facts(driver.job().ticket())));
@@ -376,7 +376,7 @@ public final class JobBook {
                 JobIds.text(driver.job().jobId()),
                 driver.job().phase().name(),
                 driver.job().note(),
-                driver.trouble()))
+                driver.lastError()))
         .toList();
   }
 

@@ -43,7 +43,7 @@ final class JobDriver {
   private final Map<String, Pause> pauses = new HashMap<>();
   private AgentJob job;
   private boolean forgotten;
-  private String trouble = "";
+  private String lastError = "";
 
   JobDriver(
       AgentJob job,
@@ -70,8 +70,8 @@ final class JobDriver {
   }
 
   /** Returns the last error for {@code status}, or an empty string if there is none. */
-  synchronized String trouble() {
-    return trouble;
+  synchronized String lastError() {
+    return lastError;
   }
 
   /** Returns whether the job has ended without a dispute, and only waits for a deadline to pass. */
@@ -158,8 +158,8 @@ final class JobDriver {
             || effect instanceof Effect.CheckStop
             || effect instanceof Effect.CollectVoucher
             || effect instanceof Effect.RedeemVoucher;
-    if (!isPoll || trouble.startsWith(effect.key())) {
-      trouble = "";
+    if (!isPoll || lastError.startsWith(effect.key())) {
+      lastError = "";
     }
     if (effect instanceof Effect.Forget) {
       forgotten = true;
@@ -172,7 +172,7 @@ final class JobDriver {
     Pause before = pauses.get(effect.key());
     long length = before == null ? PAUSE_MS_MIN : Math.min(PAUSE_MS_MAX, 2 * before.lengthMs());
     pauses.put(effect.key(), new Pause(now.get().monotonicMs() + length, length));
-    trouble = effect.key() + ": " + why;
+    lastError = effect.key() + ": " + why;
     if (before == null) {
       LOG.info("job {}: {}: {}; trying again", JobIds.text(job.jobId()), effect.key(), why);
     } else {

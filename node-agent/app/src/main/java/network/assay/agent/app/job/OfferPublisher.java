@@ -51,7 +51,7 @@ public final class OfferPublisher {
   private final Supplier<NodeHardware> hardware;
   private final BooleanSupplier draining;
   private volatile @Nullable Signed<Offer> standing;
-  private volatile String trouble = "";
+  private volatile String lastError = "";
   private volatile boolean forgotten;
   private boolean withdrawn;
   private long publishedMs;
@@ -170,10 +170,10 @@ public final class OfferPublisher {
   public boolean renew(long chainTimeS) throws PortException {
     try {
       boolean wasSent = draining.getAsBoolean() ? withdraw(chainTimeS) : publish(chainTimeS);
-      trouble = "";
+      lastError = "";
       return wasSent;
     } catch (PortException e) {
-      trouble = String.valueOf(e.getMessage());
+      lastError = String.valueOf(e.getMessage());
       throw e;
     }
   }
@@ -184,8 +184,8 @@ public final class OfferPublisher {
   }
 
   /** Returns why the last {@link #renew} failed, or an empty string if it succeeded. */
-  public String trouble() {
-    return trouble;
+  public String lastError() {
+    return lastError;
   }
 
   /**

@@ -62,7 +62,7 @@ final class Agents {
       loop =
           new AgentLoop(
               ports,
-              new AgentLoop.Rhythm(
+              new AgentLoop.Intervals(
                   Duration.ofMillis(20), Duration.ofMillis(40), Duration.ofMillis(100)),
               l ->
                   new JobBook(

@@ -24,7 +24,7 @@ class ChainReadsTest {
 
   private static void rounds(Agents.Life life, int count) {
     for (int i = 0; i < count; i++) {
-      life.loop.book().look();
+      life.loop.book().poll();
     }
   }
 

@@ -72,7 +72,7 @@ public final class EgressProxy implements AutoCloseable {
 
   /** Returns a summary of failed and refused connections, or an empty string if none. */
   public String complaint() {
-    return Stream.of(relay.trouble(), egressFilter.complaint())
+    return Stream.of(relay.lastError(), egressFilter.complaint())
         .filter(part -> !part.isEmpty())
         .collect(Collectors.joining("; "));
   }

@@ -27,7 +27,7 @@ final class Relay implements AutoCloseable {
   private final AtomicLong bytesLeft;
   private final Set<Closeable> open = ConcurrentHashMap.newKeySet();
   private final List<Thread> listeners = new CopyOnWriteArrayList<>();
-  private volatile String trouble = "";
+  private volatile String lastError = "";
 
   interface Service {
     void serve(Socket client)
@@ -40,8 +40,8 @@ final class Relay implements AutoCloseable {
   }
 
   /** Returns why the relay has stopped working, or an empty string if it works. */
-  String trouble() {
-    return bytesLeft.get() > 0 ? trouble : "its traffic was used up";
+  String lastError() {
+    return bytesLeft.get() > 0 ? lastError : "its traffic was used up";
   }
 
   /** Accepts and serves connections in the background until the relay is closed. */
@@ -62,7 +62,7 @@ final class Relay implements AutoCloseable {
     } catch (ClosedChannelException e) {
       // The listener was closed because the run has ended.
     } catch (IOException e) {
-      trouble = "its connections ended: " + e.getMessage();
+      lastError = "its connections ended: " + e.getMessage();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -47,7 +47,7 @@ public final class AppealMonitor {
   }
 
   @Scheduled(fixedDelay = 30_000)
-  public void look() {
+  public void poll() {
     try {
       List<VerdictChallenged> found = find();
       failures = 0;

@@ -47,13 +47,13 @@ class AppealMonitorTest {
     followed.addAll(List.of(late, soon));
     says(late, Panel.AWAITED, -1, 0);
     says(soon, Panel.AWAITED, -1, 0);
-    watch.look();
+    watch.poll();
     assertThat(watch.waiting()).contains(List.of());
     assertThat(watch.health().isUp()).isTrue();
 
     says(late, Panel.DRAWN, 2, 0b011);
     says(soon, Panel.DRAWN, 0, 0);
-    watch.look();
+    watch.poll();
     assertThat(watch.waiting()).contains(List.of(soon, late));
     assertThat(watch.health().level()).isEqualTo(Level.DEGRADED);
     assertThat(watch.health().reason())
@@ -63,10 +63,10 @@ class AppealMonitorTest {
                 + " not voting costs stake; so do 1 more");
 
     says(soon, Panel.DRAWN, 0, 0b001);
-    watch.look();
+    watch.poll();
     assertThat(watch.waiting()).contains(List.of(late));
     followed.clear(); // its time is over
-    watch.look();
+    watch.poll();
     assertThat(watch.health().isUp()).isTrue();
   }
 
@@ -75,23 +75,23 @@ class AppealMonitorTest {
     VerdictChallenged others = challenge(7, 2_000_000_000);
     followed.add(others);
     says(others, Panel.DRAWN, -1, 0);
-    for (int look = 0; look < 20; look++) {
-      watch.look();
+    for (int poll = 0; poll < 20; poll++) {
+      watch.poll();
     }
     assertThat(questions).isEqualTo(1);
     says(others, Panel.DRAWN, 1, 0); // the block that drew it was replaced
-    watch.look();
+    watch.poll();
     assertThat(watch.waiting()).contains(List.of(others));
   }
 
   @Test
   void whatCannotBeAskedIsNotTakenForNoAppeal() {
-    watch.look();
+    watch.poll();
     followed.add(challenge(7, 2_000_000_000));
-    watch.look();
-    watch.look();
+    watch.poll();
+    watch.poll();
     assertThat(watch.health().isUp()).isTrue();
-    watch.look();
+    watch.poll();
     assertThat(watch.waiting()).isEmpty();
     assertThat(watch.health().reason())
         .isEqualTo(
