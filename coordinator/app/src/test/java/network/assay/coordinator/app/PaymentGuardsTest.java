@@ -53,6 +53,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
+import java.util.Collections;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
 /**
  * What a coordinator refuses before payment, and how it opens prepaid orders, on real contracts.
@@ -193,6 +198,19 @@ class PaymentGuardsTest {
     Accept accept = new Accept(JobIds.of(hash, 1), hash, offer.digest(domain), input);
     MarketCalls.Payment signed = new MarketCalls.Payment(0, 0, TestNetwork.CONSUMER.sign(hash));
     return chain.openAccepted(order, signed, offer, input, accept.sign(domain, DEVICE));
+  }
+
+  @Test
+  void concurrentCallersAllLearnThatAContractHasCode() throws Exception {
+    ContractsChain chain =
+        new ContractsChain(
+            network.anvil.rpc(), network.contracts, AssayErrors.reasons(), MATCHER.address());
+    Callable<Boolean> hasCode = () -> chain.hasCode(network.at.committee());
+    try (ExecutorService threads = Executors.newFixedThreadPool(16)) {
+      assertThat(threads.invokeAll(Collections.nCopies(16, hasCode)))
+          .map(Future::resultNow)
+          .containsOnly(true);
+    }
   }
 
   private static List<Sender.Sent> sendTogether(

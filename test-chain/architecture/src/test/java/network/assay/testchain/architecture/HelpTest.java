@@ -145,6 +145,11 @@ class HelpTest {
     assertThat(help(command).replaceAll("\\s+", " ")).contains(preferred);
   }
 
+  @Test
+  void aLearningRateIsDescribedAsOne() {
+    assertThat(help("assay job train")).containsPattern("--learning-rate\\S*\\s+Learning rate");
+  }
+
   private static String help(String command) {
     return commands.get(command).getUsageMessage(Ansi.OFF);
   }
