@@ -20,6 +20,7 @@ import network.assay.agent.runtime.container.host.Disk;
 import network.assay.agent.runtime.files.Utf8Paths;
 import network.assay.contracts.support.UploadedFile;
 import java.util.NavigableMap;
+import java.util.TreeSet;
 
 /**
  * Copies a consumer's edits into a folder of its volume, before any program runs. A restored
@@ -62,12 +63,14 @@ final class LocalFolder {
     CREATED,
     CREATED_FOLDER,
     REPLACED,
+    /** It was replaced, and {@link OverwrittenFiles} has its earlier content. */
+    OVERWRITTEN,
     /** The volume had this content already, so only the record changed. */
     MATCHED;
 
     /** The effect of both. Replacing a file does not change where it came from. */
     Change followedBy(Change later) {
-      return later == REPLACED ? this : later;
+      return later == CREATED || later == CREATED_FOLDER ? later : this;
     }
   }
 
@@ -87,7 +90,7 @@ final class LocalFolder {
     Map<String, UploadedFile> local = local();
     Optional<Map<String, UploadedFile>> record = record(local.keySet());
     Map<String, UploadedFile> uploaded = new TreeMap<>(record.orElse(Map.of()));
-    List<String> edited = new ArrayList<>();
+    Set<String> edited = new TreeSet<>();
     for (var file : local.entrySet()) {
       String path = file.getKey();
       if (file.getValue().equals(uploaded.get(path))) {
@@ -102,14 +105,14 @@ final class LocalFolder {
       }
     }
     boolean isKnown = record.isPresent() || isEmpty(saved);
-    List<String> conflicts = isKnown ? changedByMachine(edited, uploaded) : edited;
+    Collection<String> conflicts = isKnown ? changedByMachine(edited, uploaded) : edited;
     if (!overwrites && !conflicts.isEmpty()) {
       conflicts.forEach(obstacles);
       return isKnown ? Outcome.CONFLICT : Outcome.NO_RECORD;
     }
     for (var file : local.entrySet()) {
       if (!file.getValue().equals(uploaded.put(file.getKey(), file.getValue()))) {
-        changes.put(file.getKey(), Change.MATCHED); // unless it is copied below
+        changes.putIfAbsent(file.getKey(), edited.contains(file.getKey()) ? Change.REPLACED : Change.MATCHED);
       }
     }
     copy(edited, uploaded);
@@ -121,7 +124,7 @@ final class LocalFolder {
     return changes;
   }
 
-  /** Deletes what was created and is not in this order, unless a machine has changed it. */
+  /** Deletes what earlier uploads created, unless a machine has changed it. */
   void withdraw(NavigableMap<String, Change> earlier) throws IOException {
     Map<String, UploadedFile> uploaded = new TreeMap<>(record(earlier.keySet()).orElse(Map.of()));
     // In descending order, a folder follows its files.
@@ -129,9 +132,7 @@ final class LocalFolder {
       String path = entry.getKey();
       if (entry.getValue() == Change.CREATED_FOLDER && isEmptyFolder(path)) {
         Files.delete(inVolume(path));
-      } else if (entry.getValue() == Change.CREATED
-          && !Files.isRegularFile(given.resolve(Utf8Paths.of(path)))
-          && isAsUploaded(path, uploaded)) {
+      } else if (entry.getValue() == Change.CREATED && isAsUploaded(path, uploaded)) {
         Files.delete(inVolume(path));
         uploaded.remove(path);
       }
@@ -139,19 +140,53 @@ final class LocalFolder {
     writeRecord(uploaded);
   }
 
-  /** Brings back this order's version of each changed file, unless a machine has written it. */
+  /** Brings back this order's version of each replaced file, unless a machine has written it. */
   void revert(Map<String, Change> earlier) throws IOException {
     Map<String, UploadedFile> uploaded = new TreeMap<>(record(earlier.keySet()).orElse(Map.of()));
     for (var file : local().entrySet()) {
       Change change = earlier.get(file.getKey());
-      if (change != null) {
-        if (change != Change.MATCHED && isAsUploaded(file.getKey(), uploaded)) {
-          copyFile(file.getKey());
-        }
+      if (change == Change.REPLACED && isAsUploaded(file.getKey(), uploaded)) {
+        copyFile(file.getKey());
+      }
+      if (change == Change.REPLACED || change == Change.MATCHED) {
         uploaded.put(file.getKey(), file.getValue());
       }
     }
+    restoreOverwritten(earlier, uploaded);
     writeRecord(uploaded);
+  }
+
+  private void restoreOverwritten(Map<String, Change> earlier, Map<String, UploadedFile> uploaded)
+      throws IOException {
+    Map<String, UploadedFile> before = overwritten().earlierUploads();
+    for (var entry : earlier.entrySet()) {
+      String path = entry.getKey();
+      if (entry.getValue() == Change.OVERWRITTEN
+          && !isBlocked(path)
+          && Files.isDirectory(inVolume(path).getParent())
+          && overwritten().restore(path, inVolume(path))) {
+        uploaded.compute(path, (_, _) -> before.get(path));
+      }
+    }
+  }
+
+  OverwrittenFiles overwritten() {
+    return new OverwrittenFiles(sibling(".overwritten."), owner);
+  }
+
+  /** Keeps a copy of each file that an update with {@code overwrites} would replace. */
+  void keepOverwritten() throws IOException {
+    Map<String, UploadedFile> uploaded = record(local().keySet()).orElse(Map.of());
+    overwritten().begin(uploaded);
+    for (var file : local().entrySet()) {
+      String path = file.getKey();
+      if (!file.getValue().equals(uploaded.get(path))
+          && !isBlocked(path)
+          && Files.exists(inVolume(path), NOFOLLOW_LINKS)) {
+        overwritten().keep(path, inVolume(path));
+        changes.put(path, Change.OVERWRITTEN);
+      }
+    }
   }
 
   private boolean isAsUploaded(String path, Map<String, UploadedFile> uploaded) throws IOException {
@@ -209,7 +244,7 @@ final class LocalFolder {
     return true;
   }
 
-  private List<String> changedByMachine(List<String> paths, Map<String, UploadedFile> uploaded)
+  private List<String> changedByMachine(Set<String> paths, Map<String, UploadedFile> uploaded)
       throws IOException {
     List<String> changed = new ArrayList<>();
     for (String path : paths) {
@@ -262,8 +297,8 @@ final class LocalFolder {
     }
     if (isNew) {
       Disk.own(file, owner, "rwxr-xr-x");
+      changes.put(path, Change.CREATED);
     }
-    changes.put(path, isNew ? Change.CREATED : Change.REPLACED);
   }
 
   private void createFolder(Path folder) throws IOException {

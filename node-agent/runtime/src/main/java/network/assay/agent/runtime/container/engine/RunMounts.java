@@ -133,9 +133,8 @@ public final class RunMounts {
       } else {
         journal.undoFailedUpdates();
         String overwritten = spec.env().getOrDefault(ContainerRules.OVERWRITE, "");
-        // A service's revision keeps --overwrite, which applied to its first start.
         boolean overwrites =
-            !journal.isFallback() && List.of(overwritten.split(",", -1)).contains(mount.name());
+            List.of(overwritten.split(",", -1)).contains(mount.name()) && journal.allowOverwriting();
         List<String> obstacles = new ArrayList<>();
         LocalFolder.Outcome outcome =
             local.update(overwrites, path -> obstacles.add(mount.target() + "/" + path));

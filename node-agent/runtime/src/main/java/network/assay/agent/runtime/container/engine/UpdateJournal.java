@@ -37,7 +37,7 @@ record UpdateJournal(LocalFolder folder, String revision, String fallback) {
   }
 
   /** Whether the order runs a revision that has been healthy. */
-  boolean isFallback() {
+  private boolean isFallback() {
     return !fallback.isEmpty() && revision.equals(fallback);
   }
 
@@ -45,13 +45,26 @@ record UpdateJournal(LocalFolder folder, String revision, String fallback) {
   void undoFailedUpdates() throws IOException {
     NavigableMap<String, Change> changes = read();
     if (changes.isEmpty()) {
+      folder.overwritten().clear();
       return;
     }
     folder.withdraw(changes);
     if (isFallback()) {
       folder.revert(changes);
+      folder.overwritten().clear();
       Files.delete(file());
     }
+  }
+
+  /**
+   * Prepares an order with {@code --overwrite}, and returns whether that applies. A revision keeps
+   * the option, although it is meant for its first start.
+   */
+  boolean allowOverwriting() throws IOException {
+    if (!fallback.isEmpty() && !isFallback()) {
+      folder.keepOverwritten();
+    }
+    return !isFallback();
   }
 
   /** Adds what this order has changed, if it is an update. */

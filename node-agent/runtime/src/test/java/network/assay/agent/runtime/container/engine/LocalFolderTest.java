@@ -60,6 +60,10 @@ class LocalFolderTest {
 
   /** Starts a machine of a service, as {@link RunMounts} does. */
   private void start(String revision, String fallback) throws IOException {
+    assertThat(start(revision, fallback, false)).isEqualTo(Outcome.COPIED);
+  }
+
+  private Outcome start(String revision, String fallback, boolean overwrites) throws IOException {
     folder = new LocalFolder(given, saved, (int) Files.getAttribute(root, "unix:uid"), 1 << 20);
     UpdateJournal journal =
         UpdateJournal.of(
@@ -70,8 +74,9 @@ class LocalFolderTest {
                 ServiceTerms.FALLBACK_VARIABLE,
                 fallback));
     journal.undoFailedUpdates();
-    assertThat(folder.update(false, obstacles::add)).isEqualTo(Outcome.COPIED);
+    Outcome outcome = folder.update(overwrites && journal.allowOverwriting(), obstacles::add);
     journal.recordChanges();
+    return outcome;
   }
 
   @Test
@@ -122,6 +127,38 @@ class LocalFolderTest {
     start("first", "first");
 
     assertThat(saved.resolve("lib/état = 1.db")).hasContent("rows");
+  }
+
+  @Test
+  void aRollbackBringsBackWhatAnUpdateOverwrote() throws IOException {
+    write(saved, "lib/état = 1.db", "rows");
+    write(given, "lib/état = 1.db", "mine");
+    write(given, "train.sh", "never copied");
+    write(given, "extra", "never copied");
+    assertThat(start("second", "first", false)).isEqualTo(Outcome.CONFLICT);
+    assertThat(start("third", "second", true)).isEqualTo(Outcome.COPIED);
+    write(saved, "lib/état = 1.db", "mine, opened");
+    assertThat(start("third", "second", true)).isEqualTo(Outcome.COPIED);
+
+    assertThat(start("second", "second", true)).isEqualTo(Outcome.CONFLICT);
+
+    assertThat(saved.resolve("lib/état = 1.db")).hasContent("rows");
+    assertThat(saved.resolve("train.sh")).hasContent("first");
+    assertThat(saved.resolve("extra")).doesNotExist();
+    assertThat(folder.overwritten().folder()).doesNotExist();
+  }
+
+  @Test
+  void theCopiesOfOverwrittenFilesGoAfterTheUpdateHasSucceeded() throws IOException {
+    write(saved, "train.sh", "the machine's");
+    write(given, "train.sh", "mine");
+    assertThat(start("second", "first", true)).isEqualTo(Outcome.COPIED);
+    assertThat(folder.overwritten().folder()).isNotEmptyDirectory();
+
+    start("second", "second");
+
+    assertThat(saved.resolve("train.sh")).hasContent("mine");
+    assertThat(folder.overwritten().folder()).doesNotExist();
   }
 
   @Test
