@@ -201,6 +201,21 @@ final class LastingDataStories {
     await("the earlier revision", 3)
         .untilAsserted(() -> assertThat(curl(address + "/index.html").output()).isEqualTo("first"));
     assertThat(curl(address + "/starts").output().lines()).hasSizeGreaterThan(2);
+
+    // The program has written "starts", so this edit is a conflict.
+    keep("back");
+    Files.delete(project.resolve("conf/bad.conf"));
+    Files.writeString(project.resolve("conf/starts"), "mine");
+    assertThat(market.assay("serve update back", file.toString()).succeeded().notes())
+        .contains("Warning: Your files were not copied to /srv")
+        .doesNotContain("The update failed");
+
+    Files.writeString(project.resolve("conf/bad.conf"), "broken");
+    assertThat(market.assay("serve update back --overwrite=/srv", file.toString()).notes())
+        .contains("The update failed");
+    await("the earlier revision", 3)
+        .untilAsserted(() -> assertThat(curl(address + "/index.html").output()).isEqualTo("first"));
+    assertThat(curl(address + "/starts").output()).doesNotContain("mine");
     market.assay("serve stop back").succeeded();
   }
 

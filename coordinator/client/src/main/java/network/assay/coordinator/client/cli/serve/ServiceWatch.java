@@ -87,21 +87,16 @@ record ServiceWatch(ServiceSession session) {
       if (ledger.stageOf(session.folder.definition()) != Ledger.Stage.WORKING) {
         return ledger.outcome();
       }
-      Stream.concat(
-              Stream.of("The running assay serve carries this out.", ledger.outcome().problem()),
-              machineNotes().stream())
+      Stream.concat(Stream.of("The running assay serve carries this out."), progress().stream())
           .filter(said::add)
           .forEach(session::say);
     }
   }
 
   /** What the other command's machines are doing. That command outlasts an outage, so this does. */
-  private List<String> machineNotes() throws IOException {
+  private List<String> progress() throws IOException {
     try {
-      return session.report(true, false).status().machines().stream()
-          .filter(machine -> machine.healthy() || !machine.note().isEmpty())
-          .map(machine -> machine.name() + ": " + (machine.healthy() ? "healthy" : machine.note()))
-          .toList();
+      return session.report(true, false).status().progress();
     } catch (ConsumerException e) {
       return List.of(String.valueOf(e.getMessage()));
     }

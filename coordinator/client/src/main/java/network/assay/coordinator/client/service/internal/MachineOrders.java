@@ -21,6 +21,9 @@ final class MachineOrders {
 
   private static final long RETRY_MS = 10_000;
 
+  /** Longer than a quote holds a machine. */
+  private static final long NO_OFFER_GRACE_MS = 90_000;
+
   private final ServiceFolder folder;
   private final Machines machines;
   private final Fleet fleet;
@@ -28,6 +31,7 @@ final class MachineOrders {
   private final Warnings warnings;
   private Optional<ConsumerException> refusal = Optional.empty();
   private long refusedChange;
+  private long refusedSinceMs;
   private boolean budgetWasHeld;
   private long nextOrderAtMs;
 
@@ -52,6 +56,12 @@ final class MachineOrders {
   /** The same, unless the rentals that have stopped may still return the budget that it lacked. */
   Optional<ConsumerException> firmRefusal() {
     return refusal.filter(_ -> !budgetWasHeld || !fleet.running().isEmpty());
+  }
+
+  /** Whether machines have been busy only so briefly that one may be free soon. */
+  boolean mayFindAnOfferSoon() {
+    return refusal.filter(why -> why.reason().equals("NO_OFFER")).isPresent()
+        && clockMs.getAsLong() - refusedSinceMs < NO_OFFER_GRACE_MS;
   }
 
   boolean wasRefusedFor(Definition wanted) {
@@ -121,6 +131,9 @@ final class MachineOrders {
       if (e.reason().equals("ENDED_BY_WALLET") && folder.definition().equals(wanted)) {
         folder.markStopped();
         return;
+      }
+      if (refusal.isEmpty()) {
+        refusedSinceMs = clockMs.getAsLong();
       }
       refusal = Optional.of(e);
       refusedChange = wanted.change();

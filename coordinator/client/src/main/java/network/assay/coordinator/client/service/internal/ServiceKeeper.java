@@ -168,8 +168,10 @@ public final class ServiceKeeper {
     if (!placement.staying().isEmpty()) {
       return Optional.empty();
     }
+    // An update had a free machine when its command checked it.
+    boolean waits = !fleet.ledger().goodRevision().isEmpty() && orders.mayFindAnOfferSoon();
     Optional<ConsumerException> lasting =
-        orders.firmRefusal().filter(why -> !RentalClient.isTemporary(why));
+        orders.firmRefusal().filter(why -> !waits && !RentalClient.isTemporary(why));
     List<Ledger.Entry> failed = fleet.failures().of(target);
     if (failed.isEmpty() || (lasting.isEmpty() && !hasHadItsTries(target))) {
       return lasting;

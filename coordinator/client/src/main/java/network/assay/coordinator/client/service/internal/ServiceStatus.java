@@ -85,6 +85,20 @@ public record ServiceStatus(
         machines);
   }
 
+  /** The last change's problem, and the notes and warnings of machines that are not closing. */
+  public List<String> progress() {
+    List<String> lines = new ArrayList<>(List.of(problem));
+    for (Machine machine : machines) {
+      if (machine.state() != RentalState.CLOSING) {
+        machine.warnings().forEach(warning -> lines.add(machine.name() + ": Warning: " + warning));
+        if (machine.healthy() || !machine.note().isEmpty()) {
+          lines.add(machine.name() + ": " + (machine.healthy() ? "healthy" : machine.note()));
+        }
+      }
+    }
+    return lines;
+  }
+
   /** Each machine keeps the rule with which it was ordered. */
   private static boolean runsInPublic(ServiceFolder folder, Ledger ledger) throws IOException {
     for (Ledger.Entry entry : ledger.running()) {

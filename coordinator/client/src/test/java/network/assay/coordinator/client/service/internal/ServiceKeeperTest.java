@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Hours of a service's life, with the default times. */
 class ServiceKeeperTest {
@@ -198,6 +199,21 @@ class ServiceKeeperTest {
     run(STEP_S);
     assertThat(folder.target().terms().health()).isEqualTo("/health");
     assertThat(market.healthy()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"60, READY", "200, ROLLED_BACK"})
+  void anUpdateWaitsBrieflyForABusyMachine(long busyS, Ledger.Stage stage) throws IOException {
+    start("");
+    List<SimulatedMarket.Provider> providers = List.copyOf(market.providers);
+    market.providers.clear();
+    define(revision("/new", ""));
+    run(busyS);
+
+    market.providers.addAll(providers);
+    run(300);
+
+    assertThat(outcome.stage()).isEqualTo(stage);
   }
 
   @Test
