@@ -133,7 +133,8 @@ public final class AgentLoop implements AutoCloseable {
 
   /** Periodically publishes the public key with which consumers encrypt inputs for this device. */
   public void publish(InputKeyRing keys) {
-    tasks.every("publish the input key", intervals.retry(), () -> keys.publish(ports.coordinator()));
+    tasks.every(
+        "publish the input key", intervals.retry(), () -> keys.publish(ports.coordinator()));
   }
 
   private void poll() throws PortException {

@@ -111,7 +111,8 @@ final class ServiceCommands {
       ServiceCommandLine line = ServiceCommandLine.of(spec, this, words);
       if (line.isEmpty() && !newToken) {
         throw new ConsumerException(
-            "MISSING_OPTION", "Give what should change, such as --image or --budget. To send edited files, name the service's file or its --input again.");
+            "MISSING_OPTION",
+            "Give what should change, such as --image or --budget. To send edited files, name the service's file or its --input again.");
       }
       try (ServiceSession session = ServiceSession.open(spec, options, name)) {
         session.folder.followWalletStop(session.client);

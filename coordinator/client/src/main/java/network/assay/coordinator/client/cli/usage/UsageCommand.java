@@ -136,7 +136,9 @@ public final class UsageCommand implements Callable<Integer> {
       if (folders.stream().noneMatch(each -> each.toAbsolutePath().normalize().equals(other))) {
         spec.commandLine()
             .getErr()
-            .println("Another folder with receipts of this wallet is not counted. Name it with --data " + other);
+            .println(
+                "Another folder with receipts of this wallet is not counted. Name it with --data "
+                    + other);
       }
     }
   }

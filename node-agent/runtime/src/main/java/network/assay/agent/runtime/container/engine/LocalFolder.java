@@ -10,17 +10,17 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import network.assay.agent.runtime.container.host.Disk;
 import network.assay.agent.runtime.files.Utf8Paths;
 import network.assay.contracts.support.UploadedFile;
-import java.util.NavigableMap;
-import java.util.TreeSet;
 
 /**
  * Copies a consumer's edits into a folder of its volume, before any program runs. A restored
@@ -112,7 +112,8 @@ final class LocalFolder {
     }
     for (var file : local.entrySet()) {
       if (!file.getValue().equals(uploaded.put(file.getKey(), file.getValue()))) {
-        changes.putIfAbsent(file.getKey(), edited.contains(file.getKey()) ? Change.REPLACED : Change.MATCHED);
+        changes.putIfAbsent(
+            file.getKey(), edited.contains(file.getKey()) ? Change.REPLACED : Change.MATCHED);
       }
     }
     copy(edited, uploaded);

@@ -134,7 +134,8 @@ public final class RunMounts {
         journal.undoFailedUpdates();
         String overwritten = spec.env().getOrDefault(ContainerRules.OVERWRITE, "");
         boolean overwrites =
-            List.of(overwritten.split(",", -1)).contains(mount.name()) && journal.allowOverwriting();
+            List.of(overwritten.split(",", -1)).contains(mount.name())
+                && journal.allowOverwriting();
         List<String> obstacles = new ArrayList<>();
         LocalFolder.Outcome outcome =
             local.update(overwrites, path -> obstacles.add(mount.target() + "/" + path));

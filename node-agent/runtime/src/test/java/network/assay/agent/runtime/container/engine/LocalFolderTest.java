@@ -10,13 +10,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import network.assay.agent.runtime.container.engine.LocalFolder.Outcome;
 import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.contracts.support.UploadedFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import java.util.Properties;
 
 class LocalFolderTest {
   @TempDir Path root;
