@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.UUID;
+import network.assay.agent.runtime.container.host.Disk;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.support.UploadedFile;
 
