@@ -122,7 +122,7 @@ public final class Demo {
           300,
           () -> consumer.receipt(JobIds.text(JobIds.of(third, 1))).isPresent());
       awaitMoney();
-      return report(consumer, before, orders, chats, stations.narrate(progress, failures));
+      return report(consumer, before, orders, chats, stations.tell(progress, failures));
     }
   }
 

@@ -113,7 +113,7 @@ final class TelemetryDemo implements AutoCloseable {
   }
 
   /** Waits for the reward and tells the story. Returns no rows after a failure. */
-  List<DemoReport.DeviceRow> narrate(Progress progress, List<String> failures) {
+  List<DemoReport.DeviceRow> tell(Progress progress, List<String> failures) {
     progress.say(
         "Meanwhile, two sponsored weather stations send signed readings. An hour lasts %d s here."
             .formatted(reports.schedule().hourS()));

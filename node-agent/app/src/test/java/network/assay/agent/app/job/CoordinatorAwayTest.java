@@ -76,13 +76,14 @@ class CoordinatorAwayTest {
   void itSaysSoWhileItLastsAndIsOnSaleAgainAtOnce(@TempDir Path folder) {
     try (Agents.Life life =
         new Agents.Life(net, folder.resolve("agent.db"), runtime, this::withStoppedClock)) {
-      Agents.await("an offer and no trouble", () -> offers() == 1 && life.loop.trouble().isEmpty());
+      Agents.await(
+          "an offer and no trouble", () -> offers() == 1 && life.loop.lastError().isEmpty());
       away.set(true);
-      Agents.await("the trouble", () -> life.loop.trouble().contains("nobody answers"));
+      Agents.await("the trouble", () -> life.loop.lastError().contains("nobody answers"));
       assertThat(offers()).isEqualTo(1);
       away.set(false);
       Agents.await("the offer, told again", () -> offers() >= 2);
-      Agents.await("no trouble", () -> life.loop.trouble().isEmpty());
+      Agents.await("no trouble", () -> life.loop.lastError().isEmpty());
     }
   }
 }

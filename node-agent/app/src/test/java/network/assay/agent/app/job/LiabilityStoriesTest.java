@@ -144,7 +144,7 @@ class LiabilityStoriesTest {
       Agents.await(
           "the last reading", () -> life.loop.clock().get().chainTimeS() > FakeNet.START_S);
       net.readsTimeOut = true;
-      Agents.await("the outage", () -> life.loop.trouble().contains("timed out"));
+      Agents.await("the outage", () -> life.loop.lastError().contains("timed out"));
 
       net.passTime(105);
       skippedS.set(115);
