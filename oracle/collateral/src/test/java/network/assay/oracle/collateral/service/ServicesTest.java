@@ -174,16 +174,16 @@ class ServicesTest {
   void aBusyServiceIsGivenTheTimeThatItAsksFor() {
     on(
         "/vcek/v1/Milan/cert_chain",
-        Reply.refusal(429, Map.of("Retry-After", "7")),
         Reply.refusal(503, Map.of()),
+        Reply.refusal(429, Map.of("Retry-After", "7")),
         Reply.ok(
             (Samples.party("SEV-Milan").pem() + Samples.party("ARK-Milan").pem()).getBytes(UTF_8)));
     AmdKds kds = new AmdKds(http, at, InstantSource.fixed(NOW));
     CollateralItem chain = kds.chain(AmdKds.Signer.vcek, AmdKds.Product.Milan);
     assertThat(chain.key()).isEqualTo("milan");
     assertThat(waits).hasSize(2);
-    assertThat(waits.getFirst()).isBetween(Duration.ofSeconds(6), Duration.ofSeconds(7));
-    assertThat(waits.get(1)).isBetween(Duration.ofMillis(300), Duration.ofMillis(400));
+    assertThat(waits.getFirst()).isBetween(Duration.ofMillis(100), Duration.ofMillis(200));
+    assertThat(waits.get(1)).isBetween(Duration.ofSeconds(6), Duration.ofSeconds(7));
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.UUID;
 import network.assay.agent.runtime.container.host.Disk;
 import network.assay.agent.runtime.files.StateFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.contracts.support.UploadedFile;
 
 /**
@@ -40,7 +41,7 @@ record OverwrittenFiles(Path folder, int owner) {
   boolean restore(String path, Path file) throws IOException {
     boolean hasCopy = exists() && Files.isRegularFile(copyOf(path), NOFOLLOW_LINKS);
     if (hasCopy) {
-      Files.move(copyOf(path), file, StandardCopyOption.REPLACE_EXISTING);
+      AtomicWriter.UNFLUSHED.publish(copyOf(path), file);
     }
     return hasCopy;
   }
