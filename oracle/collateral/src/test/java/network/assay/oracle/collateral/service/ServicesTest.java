@@ -229,6 +229,7 @@ class ServicesTest {
     assertThatThrownBy(() -> kds.crl(AmdKds.Signer.vcek, AmdKds.Product.Genoa))
         .hasMessageContaining("SERVICE_UNREACHABLE: got status 500");
     assertThat(asked.stream().filter(path -> path.contains("Genoa"))).hasSize(3);
+    assertThat(waits.get(1)).isBetween(Duration.ofMillis(300), Duration.ofMillis(400));
   }
 
   @Test
