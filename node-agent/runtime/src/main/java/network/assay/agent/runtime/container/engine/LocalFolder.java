@@ -164,7 +164,7 @@ final class LocalFolder {
       String path = entry.getKey();
       if (entry.getValue() == Change.OVERWRITTEN
           && !isBlocked(path)
-          && Files.isDirectory(inVolume(path).getParent())
+          && Files.isDirectory(Objects.requireNonNull(inVolume(path).getParent()))
           && overwritten().restore(path, inVolume(path))) {
         uploaded.compute(path, (_, _) -> before.get(path));
       }
