@@ -75,6 +75,12 @@ public record ServiceTerms(
     domains.forEach(ServiceTerms::requireDomain);
   }
 
+  /** Whether a container's variables say that it runs its service's last healthy revision. */
+  public static boolean runsFallback(Map<String, String> env) {
+    String fallback = env.getOrDefault(FALLBACK_VARIABLE, "");
+    return !fallback.isEmpty() && fallback.equals(env.get(REVISION_VARIABLE));
+  }
+
   /** Reads a container's variables. */
   public static ServiceTerms of(Map<String, String> env) {
     String port = env.getOrDefault(PORT_VARIABLE, "");

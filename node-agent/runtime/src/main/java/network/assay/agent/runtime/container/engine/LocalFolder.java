@@ -10,41 +10,26 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import network.assay.agent.runtime.container.host.Disk;
 import network.assay.agent.runtime.files.Utf8Paths;
 import network.assay.contracts.support.UploadedFile;
 
-/**
- * Copies a consumer's edits into a folder of its volume, before any program runs. A restored
- * snapshot may be hostile, so no link in it is followed.
- */
+/** Copies a consumer's edits into a folder of its volume, before any program runs. */
 final class LocalFolder {
   private final Path given;
-  private final Path saved;
-  private final int owner;
-  private final long diskBytes;
+  private final SavedFolder saved;
   private final Map<String, Change> changes = new TreeMap<>();
 
-  /**
-   * Pairs a local folder with its copy in the volume.
-   *
-   * @param given the files that came with the order
-   * @param saved the folder in the volume
-   * @param owner of the files that it creates
-   */
-  LocalFolder(Path given, Path saved, int owner, long diskBytes) {
+  /** Pairs the files that came with the order with their copy in the volume. */
+  LocalFolder(Path given, SavedFolder saved) {
     this.given = given;
     this.saved = saved;
-    this.owner = owner;
-    this.diskBytes = diskBytes;
   }
 
   /** What became of the edits. */
@@ -76,7 +61,7 @@ final class LocalFolder {
 
   /** Fills a folder that the volume did not have. */
   void seed() throws IOException {
-    Map<String, UploadedFile> local = local();
+    Map<String, UploadedFile> local = files();
     copy(local.keySet(), local);
   }
 
@@ -87,8 +72,8 @@ final class LocalFolder {
    * @param obstacles receives the paths because of which nothing is copied
    */
   Outcome update(boolean overwrites, Consumer<String> obstacles) throws IOException {
-    Map<String, UploadedFile> local = local();
-    Optional<Map<String, UploadedFile>> record = record(local.keySet());
+    Map<String, UploadedFile> local = files();
+    Optional<Map<String, UploadedFile>> record = saved.uploads(local.keySet());
     Map<String, UploadedFile> uploaded = new TreeMap<>(record.orElse(Map.of()));
     Set<String> edited = new TreeSet<>();
     for (var file : local.entrySet()) {
@@ -96,15 +81,15 @@ final class LocalFolder {
       if (file.getValue().equals(uploaded.get(path))) {
         continue;
       }
-      if (isBlocked(path)) {
+      if (saved.isBlocked(path)) {
         obstacles.accept(path);
         return Outcome.BLOCKED;
       }
-      if (!file.getValue().isAt(inVolume(path))) {
+      if (!file.getValue().isAt(saved.file(path))) {
         edited.add(path);
       }
     }
-    boolean isKnown = record.isPresent() || isEmpty(saved);
+    boolean isKnown = record.isPresent() || SavedFolder.isEmpty(saved.root());
     Collection<String> conflicts = isKnown ? changedByMachine(edited, uploaded) : edited;
     if (!overwrites && !conflicts.isEmpty()) {
       conflicts.forEach(obstacles);
@@ -125,82 +110,11 @@ final class LocalFolder {
     return changes;
   }
 
-  /** Deletes what earlier uploads created, unless a machine has changed it. */
-  void withdraw(NavigableMap<String, Change> earlier) throws IOException {
-    Map<String, UploadedFile> uploaded = new TreeMap<>(record(earlier.keySet()).orElse(Map.of()));
-    // In descending order, a folder follows its files.
-    for (var entry : earlier.descendingMap().entrySet()) {
-      String path = entry.getKey();
-      if (entry.getValue() == Change.CREATED_FOLDER && isEmptyFolder(path)) {
-        Files.delete(inVolume(path));
-      } else if (entry.getValue() == Change.CREATED && isAsUploaded(path, uploaded)) {
-        Files.delete(inVolume(path));
-        uploaded.remove(path);
-      }
-    }
-    writeRecord(uploaded);
+  SavedFolder saved() {
+    return saved;
   }
 
-  /** Brings back this order's version of each replaced file, unless a machine has written it. */
-  void revert(Map<String, Change> earlier) throws IOException {
-    Map<String, UploadedFile> uploaded = new TreeMap<>(record(earlier.keySet()).orElse(Map.of()));
-    for (var file : local().entrySet()) {
-      Change change = earlier.get(file.getKey());
-      if (change == Change.REPLACED && isAsUploaded(file.getKey(), uploaded)) {
-        copyFile(file.getKey());
-      }
-      if (change == Change.REPLACED || change == Change.MATCHED) {
-        uploaded.put(file.getKey(), file.getValue());
-      }
-    }
-    restoreOverwritten(earlier, uploaded);
-    writeRecord(uploaded);
-  }
-
-  private void restoreOverwritten(Map<String, Change> earlier, Map<String, UploadedFile> uploaded)
-      throws IOException {
-    Map<String, UploadedFile> before = overwritten().earlierUploads();
-    for (var entry : earlier.entrySet()) {
-      String path = entry.getKey();
-      if (entry.getValue() == Change.OVERWRITTEN
-          && !isBlocked(path)
-          && Files.isDirectory(Objects.requireNonNull(inVolume(path).getParent()))
-          && overwritten().restore(path, inVolume(path))) {
-        uploaded.compute(path, (_, _) -> before.get(path));
-      }
-    }
-  }
-
-  OverwrittenFiles overwritten() {
-    return new OverwrittenFiles(sibling(".overwritten."), owner);
-  }
-
-  /** Keeps a copy of each file that an update with {@code overwrites} would replace. */
-  void keepOverwritten() throws IOException {
-    Map<String, UploadedFile> uploaded = record(local().keySet()).orElse(Map.of());
-    overwritten().begin(uploaded);
-    for (var file : local().entrySet()) {
-      String path = file.getKey();
-      if (!file.getValue().equals(uploaded.get(path))
-          && !isBlocked(path)
-          && Files.exists(inVolume(path), NOFOLLOW_LINKS)) {
-        overwritten().keep(path, inVolume(path));
-        changes.put(path, Change.OVERWRITTEN);
-      }
-    }
-  }
-
-  private boolean isAsUploaded(String path, Map<String, UploadedFile> uploaded) throws IOException {
-    UploadedFile last = uploaded.get(path);
-    return last != null && !isBlocked(path) && last.isAt(inVolume(path));
-  }
-
-  private boolean isEmptyFolder(String path) throws IOException {
-    boolean hasOnlyFolders = !isBlocked(path + "/any");
-    return hasOnlyFolders && Files.isDirectory(inVolume(path)) && isEmpty(inVolume(path));
-  }
-
-  private Map<String, UploadedFile> local() throws IOException {
+  Map<String, UploadedFile> files() throws IOException {
     Map<String, UploadedFile> files = new TreeMap<>();
     if (Files.isDirectory(given)) {
       UploadedFile.allIn(given).forEach((path, file) -> files.put(Utf8Paths.text(path), file));
@@ -208,49 +122,12 @@ final class LocalFolder {
     return files;
   }
 
-  private Path inVolume(String path) {
-    return saved.resolve(Utf8Paths.of(path));
-  }
-
-  private static boolean isEmpty(Path folder) throws IOException {
-    try (Stream<Path> entries = Files.list(folder)) {
-      return entries.findAny().isEmpty();
-    }
-  }
-
-  /** A mount's name never starts with a dot, so no program sees a file whose prefix does. */
-  Path sibling(String prefix) {
-    return saved.resolveSibling(prefix + saved.getFileName());
-  }
-
-  private Path recordFile() {
-    return sibling(".uploads.");
-  }
-
-  /** A forged record could have this host hash terabytes of sparse files. */
-  private Optional<Map<String, UploadedFile>> record(Set<String> compared) throws IOException {
-    return UploadedFile.read(recordFile()).filter(files -> fitsDisk(files, compared));
-  }
-
-  private boolean fitsDisk(Map<String, UploadedFile> files, Set<String> compared) {
-    long leftBytes = diskBytes;
-    for (var file : files.entrySet()) {
-      if (compared.contains(file.getKey())) {
-        leftBytes -= file.getValue().bytes();
-      }
-      if (leftBytes < 0) {
-        return false;
-      }
-    }
-    return true;
-  }
-
   private List<String> changedByMachine(Set<String> paths, Map<String, UploadedFile> uploaded)
       throws IOException {
     List<String> changed = new ArrayList<>();
     for (String path : paths) {
       UploadedFile last = uploaded.get(path);
-      Path file = inVolume(path);
+      Path file = saved.file(path);
       if (last == null ? Files.exists(file, NOFOLLOW_LINKS) : !last.isAt(file)) {
         changed.add(path);
       }
@@ -258,46 +135,23 @@ final class LocalFolder {
     return changed;
   }
 
-  private boolean isBlocked(String path) {
-    Path file = inVolume(path);
-    Path step = saved;
-    for (Path name : Utf8Paths.of(path)) {
-      if (!Files.isDirectory(step, NOFOLLOW_LINKS)) {
-        return Files.exists(step, NOFOLLOW_LINKS);
-      }
-      step = step.resolve(name);
-    }
-    return Files.exists(file, NOFOLLOW_LINKS) && !Files.isRegularFile(file, NOFOLLOW_LINKS);
-  }
-
   private void copy(Collection<String> paths, Map<String, UploadedFile> record) throws IOException {
     for (String path : paths) {
       copyFile(path);
     }
-    writeRecord(record);
-  }
-
-  private void writeRecord(Map<String, UploadedFile> record) throws IOException {
-    if (!Files.isDirectory(recordFile(), NOFOLLOW_LINKS)) {
-      UploadedFile.write(recordFile(), record);
-      ownRecord(recordFile());
-    }
-  }
-
-  void ownRecord(Path file) throws IOException {
-    Disk.own(file, owner, "rw-r--r--");
+    saved.writeUploads(record);
   }
 
   /** A replaced file keeps its owner and mode. MySQL ignores a file that anybody may change. */
-  private void copyFile(String path) throws IOException {
-    Path file = inVolume(path);
+  void copyFile(String path) throws IOException {
+    Path file = saved.file(path);
     createFolder(Objects.requireNonNull(file.getParent()));
     boolean isNew = Files.notExists(file, NOFOLLOW_LINKS);
     try (OutputStream out = Files.newOutputStream(file)) {
       long _ = Files.copy(given.resolve(Utf8Paths.of(path)), out);
     }
     if (isNew) {
-      Disk.own(file, owner, "rwxr-xr-x");
+      Disk.own(file, saved.owner(), "rwxr-xr-x");
       changes.put(path, Change.CREATED);
     }
   }
@@ -305,8 +159,8 @@ final class LocalFolder {
   private void createFolder(Path folder) throws IOException {
     if (Files.notExists(folder, NOFOLLOW_LINKS)) {
       createFolder(Objects.requireNonNull(folder.getParent()));
-      Disk.share(folder, owner);
-      changes.put(Utf8Paths.text(saved.relativize(folder)), Change.CREATED_FOLDER);
+      Disk.share(folder, saved.owner());
+      changes.put(Utf8Paths.text(saved.root().relativize(folder)), Change.CREATED_FOLDER);
     }
   }
 }

@@ -120,12 +120,9 @@ public final class RunMounts {
 
   /** Copies a local folder's files or edits, and returns whether the disk had room. */
   private static boolean fill(ContainerSpec spec, RunFolder folder, Mount mount, boolean isNew) {
-    LocalFolder local =
-        new LocalFolder(
-            folder.inputs().resolve(mount.name()),
-            source(folder, mount),
-            ContainerUser.OWNER + userOf(mount, spec.options().setup()),
-            spec.limits().diskBytes());
+    int owner = ContainerUser.OWNER + userOf(mount, spec.options().setup());
+    var saved = new SavedFolder(source(folder, mount), owner, spec.limits().diskBytes());
+    var local = new LocalFolder(folder.inputs().resolve(mount.name()), saved);
     UpdateJournal journal = UpdateJournal.of(local, spec.env());
     try {
       if (isNew) {

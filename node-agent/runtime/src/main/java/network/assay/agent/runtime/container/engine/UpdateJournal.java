@@ -20,10 +20,10 @@ import network.assay.contracts.protocol.service.internal.ServiceTerms;
  * Lists what a service's updates have changed in a folder since its last healthy revision. One such
  * file, for example a broken configuration, could keep that revision from starting again.
  *
- * @param revision the id of the revision that this order runs; empty if there is no fallback
  * @param fallback the id of the last healthy revision; empty if there is none
+ * @param isFallback whether this order runs that revision
  */
-record UpdateJournal(LocalFolder folder, String revision, String fallback) {
+record UpdateJournal(LocalFolder folder, String fallback, boolean isFallback) {
   /** No uploaded path starts with a dot. */
   private static final String FALLBACK_KEY = ".fallback";
 
@@ -32,26 +32,21 @@ record UpdateJournal(LocalFolder folder, String revision, String fallback) {
   static UpdateJournal of(LocalFolder folder, Map<String, String> env) {
     return new UpdateJournal(
         folder,
-        env.getOrDefault(ServiceTerms.REVISION_VARIABLE, ""),
-        env.getOrDefault(ServiceTerms.FALLBACK_VARIABLE, ""));
-  }
-
-  /** Whether the order runs a revision that has been healthy. */
-  private boolean isFallback() {
-    return !fallback.isEmpty() && revision.equals(fallback);
+        env.getOrDefault(ServiceTerms.FALLBACK_VARIABLE, ""),
+        ServiceTerms.runsFallback(env));
   }
 
   /** Takes back what failed updates left. Call it before the order's files are copied. */
   void undoFailedUpdates() throws IOException {
     NavigableMap<String, Change> changes = read();
     if (changes.isEmpty()) {
-      folder.overwritten().clear();
+      folder.saved().overwritten().clear();
       return;
     }
-    folder.withdraw(changes);
-    if (isFallback()) {
-      folder.revert(changes);
-      folder.overwritten().clear();
+    undo().withdraw(changes);
+    if (isFallback) {
+      undo().revert(changes);
+      folder.saved().overwritten().clear();
       Files.delete(file());
     }
   }
@@ -61,15 +56,15 @@ record UpdateJournal(LocalFolder folder, String revision, String fallback) {
    * the option, although it is meant for its first start.
    */
   boolean allowOverwriting() throws IOException {
-    if (!fallback.isEmpty() && !isFallback()) {
-      folder.keepOverwritten();
+    if (!fallback.isEmpty() && !isFallback) {
+      undo().keepOverwritten();
     }
-    return !isFallback();
+    return !isFallback;
   }
 
   /** Adds what this order has changed, if it is an update. */
   void recordChanges() throws IOException {
-    if (fallback.isEmpty() || isFallback() || Files.isDirectory(file(), NOFOLLOW_LINKS)) {
+    if (fallback.isEmpty() || isFallback || Files.isDirectory(file(), NOFOLLOW_LINKS)) {
       return;
     }
     NavigableMap<String, Change> changes = read();
@@ -81,7 +76,7 @@ record UpdateJournal(LocalFolder folder, String revision, String fallback) {
     try (OutputStream out = Files.newOutputStream(file(), StandardOpenOption.CREATE_NEW)) {
       lines.store(out, "What updates have changed since the last healthy revision");
     }
-    folder.ownRecord(file());
+    folder.saved().ownRecord(file());
   }
 
   /** A journal with another fallback belongs to an update that has succeeded since. */
@@ -119,7 +114,11 @@ record UpdateJournal(LocalFolder folder, String revision, String fallback) {
             .noneMatch(name -> name.isEmpty() || name.startsWith("."));
   }
 
+  private UpdateUndo undo() {
+    return new UpdateUndo(folder, folder.saved());
+  }
+
   private Path file() {
-    return folder.sibling(".updates.");
+    return folder.saved().sibling(".updates.");
   }
 }

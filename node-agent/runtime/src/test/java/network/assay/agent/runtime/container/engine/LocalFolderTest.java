@@ -29,10 +29,15 @@ class LocalFolderTest {
   void seed() throws IOException {
     given = Files.createDirectories(root.resolve("in"));
     saved = Files.createDirectories(root.resolve("volume/folder.src"));
-    folder = new LocalFolder(given, saved, (int) Files.getAttribute(root, "unix:uid"), 1 << 20);
+    folder = copiedTo(saved);
     write(given, "train.sh", "first");
     write(given, "lib/état = 1.db", "empty");
     folder.seed();
+  }
+
+  private LocalFolder copiedTo(Path inVolume) throws IOException {
+    int owner = (int) Files.getAttribute(root, "unix:uid");
+    return new LocalFolder(given, new SavedFolder(inVolume, owner, 1 << 20));
   }
 
   private static void write(Path side, String path, String text) throws IOException {
@@ -64,7 +69,7 @@ class LocalFolderTest {
   }
 
   private Outcome start(String revision, String fallback, boolean overwrites) throws IOException {
-    folder = new LocalFolder(given, saved, (int) Files.getAttribute(root, "unix:uid"), 1 << 20);
+    folder = copiedTo(saved);
     UpdateJournal journal =
         UpdateJournal.of(
             folder,
@@ -145,7 +150,7 @@ class LocalFolderTest {
     assertThat(saved.resolve("lib/état = 1.db")).hasContent("rows");
     assertThat(saved.resolve("train.sh")).hasContent("first");
     assertThat(saved.resolve("extra")).doesNotExist();
-    assertThat(folder.overwritten().folder()).doesNotExist();
+    assertThat(folder.saved().overwritten().folder()).doesNotExist();
   }
 
   @Test
@@ -153,12 +158,12 @@ class LocalFolderTest {
     write(saved, "train.sh", "the machine's");
     write(given, "train.sh", "mine");
     assertThat(start("second", "first", true)).isEqualTo(Outcome.COPIED);
-    assertThat(folder.overwritten().folder()).isNotEmptyDirectory();
+    assertThat(folder.saved().overwritten().folder()).isNotEmptyDirectory();
 
     start("second", "second");
 
     assertThat(saved.resolve("train.sh")).hasContent("mine");
-    assertThat(folder.overwritten().folder()).doesNotExist();
+    assertThat(folder.saved().overwritten().folder()).doesNotExist();
   }
 
   @Test
@@ -188,14 +193,14 @@ class LocalFolderTest {
       uploads.put(path, key);
       journal.setProperty(path, "CREATED");
     }
-    UploadedFile.write(folder.sibling(".uploads."), uploads);
-    try (var out = Files.newOutputStream(folder.sibling(".updates."))) {
+    UploadedFile.write(folder.saved().sibling(".uploads."), uploads);
+    try (var out = Files.newOutputStream(folder.saved().sibling(".updates."))) {
       journal.store(out, null);
     }
 
     start("first", "first");
 
-    assertThat(folder.sibling(".updates.")).as("the journal was read").doesNotExist();
+    assertThat(folder.saved().sibling(".updates.")).as("the journal was read").doesNotExist();
     assertThat(root.resolve("host/empty")).exists();
     assertThat(root.resolve("host/key")).hasContent("secret");
   }
@@ -246,10 +251,7 @@ class LocalFolderTest {
   void anEmptyFolderNeedsNoRecord() throws IOException {
     Path empty = Files.createDirectory(saved.resolveSibling("folder.data"));
 
-    assertThat(
-            new LocalFolder(given, empty, (int) Files.getAttribute(root, "unix:uid"), 1 << 20)
-                .update(false, obstacles::add))
-        .isEqualTo(Outcome.COPIED);
+    assertThat(copiedTo(empty).update(false, obstacles::add)).isEqualTo(Outcome.COPIED);
     assertThat(empty.resolve("train.sh")).hasContent("first");
   }
 
