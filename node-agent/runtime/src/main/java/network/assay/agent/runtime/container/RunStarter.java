@@ -28,6 +28,7 @@ import network.assay.agent.runtime.image.StagingProgress;
 import network.assay.agent.runtime.proxy.EgressPolicy;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.internal.ContainerSetup;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 
 /** Prepares a run's images, inputs and disk, and starts its container. */
 final class RunStarter {
@@ -160,21 +161,22 @@ final class RunStarter {
   }
 
   /**
-   * Tells a renter that the volume is not as expected, and leaves unbilled time to stop. A service
-   * would be down meanwhile, and its keeper shows the warning.
+   * Warns the owner that the volume is not as expected, and leaves unbilled time to stop. A service
+   * that only moves to another machine starts at once, because nobody is there to read a warning.
    *
    * @return false if the rental was stopped in that time
    */
   private boolean warnBeforeStart(ContainerSpec spec, RunFolder folder)
       throws IOException, InterruptedException {
     Optional<String> warning = StateFiles.read(folder.restored());
-    if (warning.isEmpty() || spec.options().has(ContainerFeature.HTTP_SERVICE)) {
+    if (warning.isEmpty() || ServiceTerms.runsFallback(spec.env())) {
       return true;
     }
+    String command = spec.options().has(ContainerFeature.HTTP_SERVICE) ? "serve" : "rent";
     StagingProgress progress = new StagingProgress();
     progress.begin(
-        "Warning: it starts in %d s, unless you run assay rent stop. %s"
-            .formatted(WARNING_TIME.toSeconds(), warning.get()));
+        "Warning: it starts in %d s, unless you run assay %s stop. %s"
+            .formatted(WARNING_TIME.toSeconds(), command, warning.get()));
     staging.put(spec.run(), progress);
     try {
       Thread.sleep(WARNING_TIME);

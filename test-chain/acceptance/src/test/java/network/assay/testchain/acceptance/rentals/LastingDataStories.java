@@ -207,7 +207,9 @@ final class LastingDataStories {
     Files.delete(project.resolve("conf/bad.conf"));
     Files.writeString(project.resolve("conf/starts"), "mine");
     assertThat(market.assay("serve update back", file.toString()).succeeded().notes())
-        .contains("Warning: Your files were not copied to /srv")
+        .containsSubsequence(
+            "it starts in 15 s, unless you run assay serve stop. Your files were not copied to /srv",
+            "Warning: Your files were not copied to /srv")
         .doesNotContain("The update failed");
 
     Files.writeString(project.resolve("conf/bad.conf"), "broken");
