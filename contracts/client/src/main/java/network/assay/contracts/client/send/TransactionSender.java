@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
 import network.assay.contracts.client.HealthReading;
@@ -53,6 +54,7 @@ public final class TransactionSender implements AutoCloseable {
   private final ViewSource views;
   private final Dispatcher dispatcher;
   private final LateEndpointWait lateEndpoints;
+  private final AtomicLong checkedNonce;
   private final Map<String, CompletableFuture<TxOutcome>> waiting = new ConcurrentHashMap<>();
 
   private volatile boolean closed;
@@ -96,6 +98,7 @@ public final class TransactionSender implements AutoCloseable {
             .map(BlockHeader::hash)
             .orElse("unknown");
     this.journal = new TxJournal(home, signer.address(), rpc.chainId(), genesis);
+    this.checkedNonce = new AtomicLong(journal.highestNonce().orElse(-1L) + 1);
     Reconciler reconciler = new Reconciler(rpc, journal, signer.address(), config, reasons);
     this.views = new ViewSource(rpc, journal, reconciler, signer.address());
     this.dispatcher = new Dispatcher(rpc, journal, signer, config, reasons);
@@ -347,6 +350,15 @@ public final class TransactionSender implements AutoCloseable {
       return HealthReading.down("the sender of " + signer.address() + " is stopped");
     }
     return health;
+  }
+
+  /**
+   * Reads whether another program, such as a wallet, has sent from this account since the last
+   * call. The first call looks at what followed the journal's last transaction at the start.
+   */
+  public boolean hadForeignTransaction() {
+    long next = rpc.read("the nonce of " + address(), node -> node.nonceLatest(address().hex()));
+    return journal.freeNonce(checkedNonce.getAndAccumulate(next, Math::max)) < next;
   }
 
   /** The cached forecast of how long the gas balance lasts. Empty until the chain is read. */

@@ -467,6 +467,20 @@ class TransactionSenderTest {
     assertThat(done()).isEmpty();
   }
 
+  @Test
+  void aTransactionOfAnotherProgramIsReportedOnce() throws Exception {
+    sender.enqueue(emission("one", 1));
+    sender.tick();
+    assertThat(sender.hadForeignTransaction()).isFalse();
+
+    payFromOutside();
+    sender.enqueue(emission("two", 2));
+    sender.tick();
+
+    assertThat(sender.hadForeignTransaction()).isTrue();
+    assertThat(sender.hadForeignTransaction()).isFalse();
+  }
+
   /** Another program with the same key. */
   private void payFromOutside() {
     anvil.ask("anvil_impersonateAccount", signer.address().hex());

@@ -112,7 +112,7 @@ public record NodeResources(
       store.migrate(GasStore.COMPONENT, GasStore.STEPS);
       AccountMonitor watch =
           new AccountMonitor(
-              AccountMonitor.Queries.on(rpc, contracts, key.address(), payer.address()),
+              AccountMonitor.Queries.on(rpc, contracts, key.address(), sender),
               store,
               payer.address(),
               config.gas().perDayMaxGwei().map(NodeResources::wei),

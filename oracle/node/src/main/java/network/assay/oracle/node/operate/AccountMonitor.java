@@ -12,6 +12,7 @@ import network.assay.contracts.client.assay.OracleStakeCalls.Bond;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.GasOutlook;
 import network.assay.contracts.client.send.GasReserve;
+import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.client.store.Transactions;
 import network.assay.contracts.protocol.Address;
 import network.assay.oracle.node.chain.GasAllowance;
@@ -34,6 +35,9 @@ public final class AccountMonitor implements GasAllowance {
   public interface Queries {
     BigInteger gasBalanceWei();
 
+    /** Whether another program has sent from the paying account since the last call. */
+    boolean hadForeignTransaction();
+
     Bond bond();
 
     OracleParams params();
@@ -42,8 +46,9 @@ public final class AccountMonitor implements GasAllowance {
 
     BigInteger credit(Address operator);
 
-    /** Creates the queries for an oracle key and the account that pays for its reports. */
-    static Queries on(RpcEndpoints rpc, AssayContracts contracts, Address key, Address payer) {
+    /** Creates the queries for an oracle key and the sender of its reports. */
+    static Queries on(
+        RpcEndpoints rpc, AssayContracts contracts, Address key, TransactionSender sender) {
       Deployment at = contracts.deployment();
       List<Address> stake = at.find("OracleStake").stream().toList();
       Supplier<Bond> bond = rpc.watch(stake, () -> contracts.oracleStake().bond(key));
@@ -53,7 +58,12 @@ public final class AccountMonitor implements GasAllowance {
       return new Queries() {
         @Override
         public BigInteger gasBalanceWei() {
-          return rpc.read("this node's gas balance", node -> node.balance(payer.hex()));
+          return rpc.read("this node's gas balance", node -> node.balance(sender.address().hex()));
+        }
+
+        @Override
+        public boolean hadForeignTransaction() {
+          return sender.hadForeignTransaction();
         }
 
         @Override
@@ -115,11 +125,22 @@ public final class AccountMonitor implements GasAllowance {
   @Scheduled(fixedDelay = 30_000)
   void poll() {
     try {
-      BigInteger balance = outlook().map(GasOutlook::balanceWei).orElseGet(queries::gasBalanceWei);
+      // The sender's cached balance may be minutes old, so it can only confirm the last one.
+      Optional<BigInteger> known = last.map(snapshot -> snapshot.gas().balanceWei());
+      BigInteger balance =
+          outlook()
+              .map(GasOutlook::balanceWei)
+              .filter(cached -> known.equals(Optional.of(cached)))
+              .orElseGet(queries::gasBalanceWei);
+      boolean isWithdrawal = !known.equals(Optional.of(balance)) && queries.hadForeignTransaction();
       long nowS = System.currentTimeMillis() / 1_000;
       GasStore.Spent spent =
           store.inTransaction(tx -> {
-            GasStore.note(tx, balance, nowS);
+            if (isWithdrawal) {
+              GasStore.setBalance(tx, balance, nowS);
+            } else {
+              GasStore.note(tx, balance, nowS);
+            }
             return GasStore.spent(tx, nowS);
           });
       last =

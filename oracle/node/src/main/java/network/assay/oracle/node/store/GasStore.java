@@ -51,6 +51,11 @@ public final class GasStore {
               all.toString())
           .update();
     }
+    setBalance(tx, balanceWei, nowS);
+  }
+
+  /** Records the balance without counting a decrease, for example after a withdrawal. */
+  public static void setBalance(Connection tx, BigInteger balanceWei, long nowS) {
     sql(
             tx,
             "INSERT INTO gas_balance VALUES(1,?,?) ON CONFLICT(one) DO UPDATE SET wei=excluded.wei",

@@ -30,10 +30,18 @@ class AccountMonitorTest {
     private boolean punished;
     private boolean removed;
     private boolean isChainDown;
+    private boolean isWithdrawn;
 
     @Override
     public BigInteger gasBalanceWei() {
       return coins;
+    }
+
+    @Override
+    public boolean hadForeignTransaction() {
+      boolean had = isWithdrawn;
+      isWithdrawn = false;
+      return had;
     }
 
     @Override
@@ -93,6 +101,24 @@ class AccountMonitorTest {
     seen.coins = seen.coins.subtract(BigInteger.ONE);
     assertThat(looked().level()).isEqualTo(Level.DEGRADED);
     assertThat(watch.closed().orElseThrow()).startsWith("today's 5 gwei for gas are spent");
+  }
+
+  @Test
+  void aWithdrawalIsNotGas() {
+    BigInteger before = seen.coins;
+    watch.poll();
+    seen.coins = before.shiftRight(1);
+    seen.isWithdrawn = true;
+    watch.poll();
+    assertThat(watch.closed()).isEmpty();
+
+    // The sender's cached balance can be minutes old.
+    outlook = Optional.of(new GasOutlook(PAYER, before, BigInteger.ZERO, BigInteger.ONE, 1, BOUND));
+    watch.poll();
+    outlook = Optional.empty();
+    seen.coins = seen.coins.subtract(BigInteger.TEN);
+    watch.poll();
+    assertThat(watch.last().orElseThrow().gas().spentTodayWei()).isEqualTo(10);
   }
 
   @Test
