@@ -26,7 +26,7 @@ class AccountMonitorTest {
 
   /** What the chain would say. */
   private static final class Seen implements AccountMonitor.Queries {
-    private BigInteger coins = BigInteger.TEN.pow(18);
+    private BigInteger wei = BigInteger.TEN.pow(18);
     private boolean punished;
     private boolean removed;
     private boolean isChainDown;
@@ -34,7 +34,7 @@ class AccountMonitorTest {
 
     @Override
     public BigInteger gasBalanceWei() {
-      return coins;
+      return wei;
     }
 
     @Override
@@ -95,19 +95,19 @@ class AccountMonitorTest {
   @Test
   void atTheDaysBoundNothingMoreIsSpentAndHealthSaysSo() {
     assertThat(looked().isUp()).isTrue();
-    seen.coins = seen.coins.subtract(BOUND).add(BigInteger.ONE);
+    seen.wei = seen.wei.subtract(BOUND).add(BigInteger.ONE);
     assertThat(looked().isUp()).isTrue();
     assertThat(watch.closed()).isEmpty();
-    seen.coins = seen.coins.subtract(BigInteger.ONE);
+    seen.wei = seen.wei.subtract(BigInteger.ONE);
     assertThat(looked().level()).isEqualTo(Level.DEGRADED);
     assertThat(watch.closed().orElseThrow()).startsWith("today's 5 gwei for gas are spent");
   }
 
   @Test
   void aWithdrawalIsNotGas() {
-    BigInteger before = seen.coins;
+    BigInteger before = seen.wei;
     watch.poll();
-    seen.coins = before.shiftRight(1);
+    seen.wei = before.shiftRight(1);
     seen.isWithdrawn = true;
     watch.poll();
     assertThat(watch.closed()).isEmpty();
@@ -116,14 +116,14 @@ class AccountMonitorTest {
     outlook = Optional.of(new GasOutlook(PAYER, before, BigInteger.ZERO, BigInteger.ONE, 1, BOUND));
     watch.poll();
     outlook = Optional.empty();
-    seen.coins = seen.coins.subtract(BigInteger.TEN);
+    seen.wei = seen.wei.subtract(BigInteger.TEN);
     watch.poll();
     assertThat(watch.last().orElseThrow().gas().spentTodayWei()).isEqualTo(10);
   }
 
   @Test
   void anEmptyAccountAndAKeyThatIsOutAreSaid() {
-    seen.coins = BigInteger.ZERO;
+    seen.wei = BigInteger.ZERO;
     assertThat(looked().reason()).isEqualTo("no ETH for gas: send some to " + PAYER);
     seen.removed = true;
     assertThat(looked().level()).isEqualTo(Level.DOWN);
@@ -134,17 +134,17 @@ class AccountMonitorTest {
   @Test
   void anEmptiedAccountWorksAgainAfterASmallRefill() {
     watch.poll();
-    seen.coins = BigInteger.ZERO;
+    seen.wei = BigInteger.ZERO;
     watch.poll();
     assertThat(watch.share(80).closed()).isPresent();
-    seen.coins = BigInteger.TEN.pow(16);
+    seen.wei = BigInteger.TEN.pow(16);
     watch.poll();
     assertThat(watch.share(60).closed()).isEmpty();
   }
 
   @Test
   void anAccountThatWasEmptyAllDayHasNoGas() {
-    seen.coins = BigInteger.ZERO;
+    seen.wei = BigInteger.ZERO;
     watch.poll();
     assertThat(watch.share(80).closed()).isPresent();
   }
@@ -191,7 +191,7 @@ class AccountMonitorTest {
   @Test
   void whatWasSpentSinceTheLastLookCountsForAShareThatIsReadNow() {
     watch.poll();
-    seen.coins = seen.coins.subtract(BOUND.divide(BigInteger.TWO));
+    seen.wei = seen.wei.subtract(BOUND.divide(BigInteger.TWO));
     assertThat(watch.share(40).closed()).isEmpty();
     assertThat(watch.isWithinShareNow(40)).isFalse();
     assertThat(watch.isWithinShareNow(60)).isTrue();
