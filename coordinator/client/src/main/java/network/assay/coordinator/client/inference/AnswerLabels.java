@@ -16,7 +16,8 @@ final class AnswerLabels {
       answer.put("model", offer.name());
     }
     if (answer.path("object").asString("").equals("chat.completion")) {
-      answer.putIfAbsent("system_fingerprint", answer.nullNode());
+      // OpenRouter's SDKs require this field, and OpenAI's schema does not allow null.
+      answer.put("system_fingerprint", offer.model().hex());
     }
     return answer.has("model") ? answer.put("provider", offer.device().hex()) : answer;
   }

@@ -81,6 +81,16 @@ class OpenRouterRoutesTest {
     assertThat(send(to("/api/v1/generation?id=../key")).statusCode()).isEqualTo(400);
   }
 
+  @Test
+  void aChatsFingerprintIsTheIdOfItsModel() {
+    ModelOffer offer = client.offers().getFirst();
+    ObjectNode chat = MarketApi.JSON.createObjectNode().put("object", "chat.completion");
+
+    JsonNode fingerprint = AnswerLabels.withProvider(chat, offer).path("system_fingerprint");
+
+    assertThat(fingerprint.asString("")).isEqualTo(offer.model().hex());
+  }
+
   /** The dear device is first in the list, and faster in both ways. */
   @ParameterizedTest
   @CsvSource(
