@@ -9,7 +9,7 @@ import java.io.StringWriter;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.List;
-import network.assay.agent.app.AgentCommand;
+import network.assay.agent.app.CheckWithoutGpu;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.testchain.devnet.Devnet;
@@ -68,9 +68,7 @@ class AgentCheckTest {
 
   private String check(Path config, int exitCode) {
     StringWriter out = new StringWriter();
-    int code =
-        AgentCommand.execute(
-            new PrintWriter(out, true), log, "agent", "check", "--config=" + config);
+    int code = CheckWithoutGpu.run(config, new PrintWriter(out, true), log);
     log.println(out);
     assertThat(code).isEqualTo(exitCode);
     return out.toString();
