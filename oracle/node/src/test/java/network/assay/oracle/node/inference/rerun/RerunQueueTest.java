@@ -1,5 +1,6 @@
 package network.assay.oracle.node.inference.rerun;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.math.BigInteger;
@@ -50,6 +51,39 @@ class RerunQueueTest {
     Bytes32 second = add(TestDevice.PROVIDER, 100, 10).leaf();
 
     assertThat(List.of(run(10), run(10))).containsExactly(first, second);
+  }
+
+  /** Returns how many of the flooder's audits, of a second each, run before the given one. */
+  private int secondsBefore(InferenceResponse awaited) throws InterruptedException {
+    int seconds = 0;
+    while (!run(SECONDS.toNanos(1)).equals(awaited.leaf())) {
+      seconds++;
+    }
+    return seconds;
+  }
+
+  @Test
+  void auditsWithoutAWindowCatchUpOnlyAMinuteOnAStalledRerun() throws InterruptedException {
+    add(TestDevice.PROVIDER, 100, 20);
+    InferenceResponse next = add(TestDevice.PROVIDER, 100, 10);
+    for (int i = 0; i < 1_000; i++) {
+      queue.add(FLOODER, RerunQueue.Entry.early(response(100, 100)));
+    }
+    run(SECONDS.toNanos(600));
+
+    assertThat(secondsBefore(next)).isEqualTo(60);
+  }
+
+  @Test
+  void committedAuditsCatchUpInFullOnALongRerun() throws InterruptedException {
+    add(TestDevice.PROVIDER, 100, 20);
+    InferenceResponse next = add(TestDevice.PROVIDER, 100, 10);
+    for (int i = 0; i < 1_000; i++) {
+      add(FLOODER, 100, 100);
+    }
+    run(SECONDS.toNanos(600));
+
+    assertThat(secondsBefore(next)).isEqualTo(600);
   }
 
   @Test
