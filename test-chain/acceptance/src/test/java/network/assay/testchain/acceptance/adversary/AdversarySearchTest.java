@@ -41,7 +41,7 @@ class AdversarySearchTest {
   /** At full scale, long enough for more late windows than a certifier allows a provider. */
   private static final Duration SALES = Duration.ofSeconds(TestScale.scaled(720, 30));
 
-  /** Several times what the deadlines and the stall can add up to. */
+  /** Several times what the deadlines can add up to. */
   private static final Duration TIMEOUT = Duration.ofSeconds(TestScale.scaled(400, 100));
 
   private final List<String> violations = new ArrayList<>();
@@ -56,7 +56,7 @@ class AdversarySearchTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  @Timeout(2_400)
+  @Timeout(3_600)
   void noCheatGainsAndNoHonestPartyLoses(
       long seed, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
     Progress progress = new Progress(new PrintWriter(System.out, true, UTF_8));
@@ -86,7 +86,7 @@ class AdversarySearchTest {
     BigInteger providerBefore = funds(provider);
     try (Episode episode = new Episode(network, plan)) {
       episode.trade(SALES);
-      Instant deadline = Instant.now().plus(TIMEOUT);
+      Instant deadline = Instant.now().plus(TIMEOUT).plus(catchingUp(plan, episode));
       require(
           deadline,
           "The audits of a cheat are starved.",
@@ -108,6 +108,14 @@ class AdversarySearchTest {
       checkFailures(plan);
       checkStakes(episode);
     }
+  }
+
+  /**
+   * An oracle charges the stall to the provider whose re-run it held. Providers share its time
+   * equally, so each flood runs as long before that provider's next re-run.
+   */
+  private static Duration catchingUp(Plan plan, Episode episode) {
+    return plan.stall().multipliedBy(episode.cheatsThat(Plan.Move.FLOOD).size());
   }
 
   private void checkFailures(Plan plan) {

@@ -1,6 +1,5 @@
 package network.assay.oracle.node.inference.rerun;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -32,7 +31,6 @@ import network.assay.contracts.protocol.inference.InferenceResponse;
  * <p>It has at most one entry for each stored opening. Thread-safe.
  */
 public final class RerunQueue {
-  private static final Duration CATCH_UP_MAX = Duration.ofMinutes(1);
   private static final Comparator<Entry> URGENCY =
       Comparator.comparing(Entry::isOwnDuty, Comparator.reverseOrder())
           .thenComparingLong(Entry::committedAt)
@@ -133,14 +131,6 @@ public final class RerunQueue {
     boolean isIdle() {
       return running == 0 && waiting.isEmpty();
     }
-
-    boolean waitsWithWindow() {
-      return !waiting.isEmpty() && waiting.first().isCommitted();
-    }
-
-    boolean waitsWithoutWindow() {
-      return !waiting.isEmpty() && !waiting.first().isCommitted();
-    }
   }
 
   private final Map<Address, Backlog> backlogs = new LinkedHashMap<>();
@@ -175,7 +165,6 @@ public final class RerunQueue {
       wait();
     }
     backlogs.values().removeIf(each -> each.isIdle() && each.usedNanos <= levelNanos);
-    limitCatchingUp();
     Map.Entry<Address, Backlog> next =
         Collections.min(
             backlogs.entrySet().stream().filter(each -> canStart(each.getValue(), limits)).toList(),
@@ -185,24 +174,6 @@ public final class RerunQueue {
     next.getValue().running++;
     levelNanos = next.getValue().usedNanos;
     return new Turn(next.getKey(), takeRun(next.getValue(), limits));
-  }
-
-  /**
-   * A stalled engine is charged to the provider whose re-run it held. Audits without a window cost
-   * nothing, so every flood of them could otherwise make that provider wait as long again.
-   */
-  private void limitCatchingUp() {
-    long leastNanos =
-        backlogs.values().stream()
-            .filter(Backlog::waitsWithWindow)
-            .mapToLong(each -> each.usedNanos)
-            .min()
-            .orElse(0);
-    for (Backlog each : backlogs.values()) {
-      if (each.waitsWithoutWindow()) {
-        each.usedNanos = Math.max(each.usedNanos, leastNanos - CATCH_UP_MAX.toNanos());
-      }
-    }
   }
 
   private boolean canStart(Backlog backlog, TokenLimits limits) {

@@ -53,17 +53,8 @@ class RerunQueueTest {
     assertThat(List.of(run(10), run(10))).containsExactly(first, second);
   }
 
-  /** Returns how many of the flooder's audits, of a second each, run before the given one. */
-  private int secondsBefore(InferenceResponse awaited) throws InterruptedException {
-    int seconds = 0;
-    while (!run(SECONDS.toNanos(1)).equals(awaited.leaf())) {
-      seconds++;
-    }
-    return seconds;
-  }
-
   @Test
-  void auditsWithoutAWindowCatchUpOnlyAMinuteOnAStalledRerun() throws InterruptedException {
+  void aFloodGetsAsMuchTimeAsAStalledRerunTookAndNoMore() throws InterruptedException {
     add(TestDevice.PROVIDER, 100, 20);
     InferenceResponse next = add(TestDevice.PROVIDER, 100, 10);
     for (int i = 0; i < 1_000; i++) {
@@ -71,19 +62,11 @@ class RerunQueueTest {
     }
     run(SECONDS.toNanos(600));
 
-    assertThat(secondsBefore(next)).isEqualTo(60);
-  }
-
-  @Test
-  void committedAuditsCatchUpInFullOnALongRerun() throws InterruptedException {
-    add(TestDevice.PROVIDER, 100, 20);
-    InferenceResponse next = add(TestDevice.PROVIDER, 100, 10);
-    for (int i = 0; i < 1_000; i++) {
-      add(FLOODER, 100, 100);
+    int floodS = 0;
+    while (!run(SECONDS.toNanos(1)).equals(next.leaf())) {
+      floodS++;
     }
-    run(SECONDS.toNanos(600));
-
-    assertThat(secondsBefore(next)).isEqualTo(600);
+    assertThat(floodS).isEqualTo(600);
   }
 
   @Test
