@@ -174,7 +174,7 @@ class MarketModelTest {
       for (int i = 0; i < CALLS || (i < CALLS_MAX && !missing().isEmpty()); i++) {
         boolean catchesUp = i >= CALLS && cast.random.nextBoolean();
         CallKind kind =
-            i < OPENING.size() ? OPENING.get(i) : cast.anyOf(catchesUp ? missing() : weighted);
+            i < OPENING.size() ? OPENING.get(i) : cast.anyOf(catchesUp ? wanted() : weighted);
         try {
           call(kind);
           if (i % CALLS_PER_FULL_READ == 0) {
@@ -191,6 +191,15 @@ class MarketModelTest {
 
     private List<CallKind> missing() {
       return Stream.concat(neverSucceeded.stream(), neverRefused.stream()).toList();
+    }
+
+    /** A retired committee's windows block every clearance, until the governor resolves them. */
+    private List<CallKind> wanted() {
+      List<CallKind> kinds = new ArrayList<>(missing());
+      if (neverSucceeded.contains(CallKind.CLEAR)) {
+        kinds.add(CallKind.RESOLVE);
+      }
+      return kinds;
     }
 
     private void call(CallKind kind) {
