@@ -29,6 +29,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import network.assay.contracts.client.assay.CourtParams;
+import network.assay.contracts.client.assay.MarketParams;
 import network.assay.contracts.client.testing.AnvilProcess;
 import network.assay.contracts.client.testing.Await;
 import network.assay.contracts.protocol.Address;
@@ -48,6 +50,7 @@ import network.assay.oracle.node.testing.TestJob;
 import network.assay.oracle.replay.OnnxModelRunner;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -59,7 +62,16 @@ class KilledOraclesTest {
   private static final List<Integer> ALL = List.of(0, 1, 2, 3);
   private static final int KILLS = Integer.getInteger("oracles.kills", scaled(100, 5));
 
-  @TempDir private Path folder;
+  /**
+   * The test's device opens nothing until a killed oracle is back. The development market would
+   * give it only a minute, which is half of its liability window, and then find it guilty.
+   */
+  private static final MarketParams MARKET =
+      MarketParams.development().liableFor(MarketParams.testnet().liabilityWindowS());
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path folder;
+
   private final List<Integer> peerPorts = new ArrayList<>();
   private final List<Integer> ingressPorts = new ArrayList<>();
   private final List<Integer> healthPorts = new ArrayList<>();
@@ -131,7 +143,8 @@ class KilledOraclesTest {
       healthPorts.add(LoopbackPorts.reserve());
     }
     try (AnvilProcess anvil = AnvilProcess.start("--block-time", "1");
-        AnvilJobs jobs = new AnvilJobs(anvil, folder, keys, pins);
+        AnvilJobs jobs =
+            new AnvilJobs(anvil, folder, keys, pins, MARKET, CourtParams.development());
         TestAgent agent = new TestAgent(ingressPorts, pins);
         OnnxModelRunner models = new OnnxModelRunner();
         ExecutorService killer = Executors.newSingleThreadExecutor()) {
