@@ -78,7 +78,7 @@ class BackupTest {
     List<Path> folders = new ArrayList<>(List.of(layout.coordinator(), agent()));
     oracles().mapToObj(layout::oracle).forEach(folders::add);
     for (Path folder : folders) {
-      run(folder, "Back up a " + kind(folder));
+      run(folder, "Back up a " + kind(folder), "--stopped");
       restore(folder);
     }
     devnet.startRoles(true);
@@ -159,9 +159,11 @@ class BackupTest {
     return folder.equals(layout.coordinator()) ? "coordinator" : "service";
   }
 
-  private void run(Path folder, String heading) throws Exception {
+  /** The {@code options} go to each {@code assay} command, as the text around it says. */
+  private void run(Path folder, String heading, String... options) throws Exception {
     String program = String.join("' '", TestJvm.assay("coordinator"));
-    List<String> lines = new ArrayList<>(List.of("assay() { shift; '" + program + "' \"$@\"; }"));
+    List<String> lines = new ArrayList<>();
+    lines.add("assay() { shift; '%s' \"$@\" %s; }".formatted(program, String.join(" ", options)));
     lines.addAll(guide.take(heading));
     Path backups = Files.createDirectories(shell.folder().resolve("backups"));
     shell
