@@ -64,13 +64,10 @@ class RollingUpgradeTest {
 
   private void startRelease(Devnet devnet) throws Exception {
     Buyer.useLongWindows(devnet);
-    Path agent = devnet.layout().agentConfig(Buyer.PROVIDER);
-    JSON.writeValue(agent, ((ObjectNode) JSON.readTree(agent)).without("appealBudget"));
-    Path coordinator = devnet.layout().coordinatorConfig();
-    JSON.writeValue(coordinator, ((ObjectNode) JSON.readTree(coordinator)).without("gasAllowance"));
+    removeLaterKeys(devnet.layout().agentConfig(Buyer.PROVIDER), "appealBudget");
+    removeLaterKeys(devnet.layout().coordinatorConfig(), "gasAllowance", "apiKeys");
     for (int i = 0; i < devnet.oracleCount(); i++) {
-      Path oracle = devnet.layout().oracleConfig(i);
-      JSON.writeValue(oracle, ((ObjectNode) JSON.readTree(oracle)).without("telemetry"));
+      removeLaterKeys(devnet.layout().oracleConfig(i), "telemetry");
     }
     for (Role role : roles(devnet)) {
       running.put(
@@ -79,6 +76,11 @@ class RollingUpgradeTest {
     for (var service : running.entrySet()) {
       service.getValue().awaitOutput(service.getKey().ready());
     }
+  }
+
+  /** The current build writes the files, and the release refuses a key that it does not know. */
+  private static void removeLaterKeys(Path config, String... keys) {
+    JSON.writeValue(config, ((ObjectNode) JSON.readTree(config)).without(List.of(keys)));
   }
 
   /** In the order of their upgrade. */
